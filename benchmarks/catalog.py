@@ -48,8 +48,9 @@ class Benchmark:
 _GATE_FIGURES = {
     "rolled_back": ("rolled back", "%"),
     "promoted": ("promoted", "%"),
+    "advanced": ("left the first step", "%"),
     "lost": ("failed requests", ""),
-    "minutes": ("time until the rollback", "min"),
+    "minutes": ("duration", "min"),
 }
 _HARD_GATE_ROWS = (
     ("quiet", "healthy", 0, "rolled_back", "<= 1"),
@@ -68,6 +69,32 @@ _HARD_GATE_ROWS = (
     ("errors_1.5", "1.5% errors", 50, "rolled_back", ">= 99"),
     ("errors_30_after_outage", "30% errors after an outage", 0.5, "minutes", "<= 6"),
     ("errors_30_after_outage", "30% errors after an outage", 10, "minutes", "<= 2.5"),
+    *(
+        row
+        for key, label, rate, advanced in (
+            ("hang_50", "50% hang", 2, "<= 1"),
+            ("hang_50", "50% hang", 10, "0"),
+            ("hang_50_envoy", "50% hang, on Envoy", 2, "<= 1"),
+            ("hang_50_envoy", "50% hang, on Envoy", 10, "0"),
+            ("hang_10_knative", "10% hang for 300 s", 10, "<= 2"),
+            ("hang_3", "3% hang", 50, "<= 10"),
+            ("leave_10_long", "clients leave 10% of long requests", 50, "0"),
+            ("leave_10_streams", "clients leave 10% before a stream", 50, "<= 10"),
+        )
+        for row in (
+            (key, label, rate, "advanced", advanced),
+            (key, label, rate, "promoted", "<= 1"),
+        )
+    ),
+    *(
+        (key, f"healthy, {label}", rate, "promoted", ">= 99")
+        for key, label in (
+            ("long", "long requests"),
+            ("long_streams", "streams"),
+            ("long_mixed", "both"),
+        )
+        for rate in (2, 50)
+    ),
 )
 
 

@@ -12,7 +12,7 @@ import bisect
 import math
 import random
 import sys
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable
 from dataclasses import dataclass, field
 from datetime import UTC, datetime, timedelta
 from typing import Literal, NamedTuple
@@ -21,12 +21,14 @@ from benchmarks.output import print_figures
 from ingressctl.api.formats import request_metrics
 from ingressctl.api.formats.proxy_stats import Stats
 from ingressctl.api.kserve import rollout_plans, rollouts
-from ingressctl.api.kserve.rollout_plans import DEFAULT_WINDOW, Gate
+from ingressctl.api.kserve.gate_tallies import Backlog
+from ingressctl.api.kserve.rollout_plans import Gate
 from ingressctl.api.kserve.rollouts import Progress, RolloutState
 from ingressctl.api.records import replace
-from ingressctl.rollouts import gate_checks, step_machine
+from ingressctl.rollouts import gate_checks, request_totals, step_machine
 from ingressctl.rollouts.gate_checks import GateCheck, GateResult
 from ingressctl.rollouts.gateway_counts import RequestLog, Scrape, Versions
+from ingressctl.rollouts.request_totals import Spans, Totals
 
 START = datetime(2024, 1, 1, tzinfo=UTC)
 STEPS = "steps: [{weight: 10, pause: 5m}, {weight: 50, pause: 10m}, {weight: 100}]\n"
@@ -68,6 +70,13 @@ class Scenario(NamedTuple):
     is_envoy: bool = False
     """Envoy reports open requests, so its steps need not wait for hanging ones as Istio's do."""
     pods: int = 1
+    hang: float = 0
+    """How long the canary's bad requests hang. Below `timeout`, their clients give up."""
+    timeout: float = REQUEST_TIMEOUT
+    duration: float = 0
+    """How long the canary's good requests take, on average."""
+    streams: float = 0
+    """The fraction of those whose response begins at once."""
 
 
 SCENARIOS = {
@@ -109,14 +118,41 @@ HARD_ROWS = {
     "errors_30_after_outage": Row(Scenario(0.3, had_outage=True), (0.5, 10)),
 }
 
+_WAITING = Scenario(0.5, plan=TUTORIAL, hang=REQUEST_TIMEOUT)
+_LEAVING = Scenario(0.1, plan=TUTORIAL, is_envoy=True, hang=45, duration=20)
+_LONG = Scenario(0.001, plan=TUTORIAL, is_envoy=True, duration=20)
+HANGING_ROWS = {
+    "hang_50": Row(_WAITING, (2, 10)),
+    "hang_50_envoy": Row(_WAITING._replace(is_envoy=True), (2, 10)),
+    "hang_10_knative": Row(_WAITING._replace(canary=0.1, hang=300, timeout=300), (10,)),
+    "hang_3": Row(_WAITING._replace(canary=0.03), (50,)),
+    "leave_10_long": Row(_LEAVING, (50,)),
+    "leave_10_streams": Row(_LEAVING._replace(streams=1), (50,)),
+    "long": Row(_LONG, (2, 50)),
+    "long_streams": Row(_LONG._replace(streams=1), (2, 50)),
+    "long_mixed": Row(_LONG._replace(streams=0.5), (2, 50)),
+    "long_knative": Row(_LONG._replace(is_envoy=False, timeout=300), (0.5, 10)),
+}
+"""Models that hang on some requests, and healthy ones whose requests are as long open."""
+
 
 @dataclass
 class Version:
-    """The seconds at which a version's requests ended at one gateway pod."""
+    """The seconds at which one gateway pod counted a version's responses, and Envoy's requests."""
 
     requests: list[float] = field(default_factory=list)
     bad: list[float] = field(default_factory=list)
     near_limit: list[float] = field(default_factory=list)
+    sent: list[float] = field(default_factory=list)
+    ended: list[float] = field(default_factory=list)
+
+    def count_open(self, second: float) -> int:
+        """Return the requests in progress."""
+        return bisect.bisect(self.sent, second) - bisect.bisect(self.ended, second)
+
+    def count_unanswered(self, second: float) -> int:
+        """Return the requests that were abandoned or still wait."""
+        return bisect.bisect(self.sent, second) - bisect.bisect(self.requests, second)
 
     def count(self, start: float, end: float) -> Requests:
         """Return the requests between two seconds."""
@@ -161,7 +197,7 @@ class Rollout:
         self._random = random.Random(seed)
         self.pods = [Pod(-self._random.uniform(0.01, scrape - 0.01)) for _ in range(scenario.pods)]
         self._log = RequestLog() if source == "pods" else None
-        self.second = 0.0
+        self.second, self.lost = 0.0, 0
         if scenario.had_outage:
             stable = self.pods[0].stable
             stable.requests = [index / rate - 3600 for index in range(int(3600 * rate))]
@@ -176,7 +212,7 @@ class Rollout:
         canary, stable = ((select("ns", name),) for name in "ab")
         first = rollouts.start_step(plan, 1, "next", "a")
         state = RolloutState(
-            plan, first, {}, True, None, canary, stable, request_timeout=REQUEST_TIMEOUT
+            plan, first, {}, True, None, canary, stable, request_timeout=self.scenario.timeout
         )
         while state.progress.phase == "Progressing" and self.second < seconds:
             now = START + timedelta(seconds=self.second)
@@ -205,12 +241,34 @@ class Rollout:
             fraction = scenario.canary if is_canary else scenario.stable
             if outage and start <= second < end and (is_canary or outage.is_shared):
                 fraction = outage.fraction
-            version.requests.append(second)
-            if (outcome := draw()) < fraction:
-                version.bad.append(second)
-            elif outcome < fraction + scenario.near_limit[not is_canary]:
+            outcome = draw()
+            if is_canary:
+                self._send_to_canary(version, second, is_bad=outcome < fraction)
+            else:
+                version.requests.append(second)
+                if outcome < fraction:
+                    version.bad.append(second)
+            if fraction <= outcome < fraction + scenario.near_limit[not is_canary]:
                 version.near_limit.append(second)
         self.second = until
+
+    def _send_to_canary(self, version: Version, second: float, *, is_bad: bool) -> None:
+        """Istio counts a request when it ends, and Envoy when its response begins, if it does."""
+        scenario = self.scenario
+        end = counted = second + (scenario.hang if is_bad else 0)
+        self.lost += is_bad
+        if scenario.duration and not is_bad:
+            end = counted = second + self._random.uniform(0, 2 * scenario.duration)
+            if scenario.is_envoy and self._random.random() < scenario.streams:
+                counted = second
+        if scenario.is_envoy:
+            version.sent.append(second)
+            bisect.insort(version.ended, end)
+            if is_bad and 0 < scenario.hang < scenario.timeout:
+                return
+        bisect.insort(version.requests, counted)
+        if is_bad:
+            version.bad.append(counted)
 
     def check(self, state: RolloutState, now: datetime) -> GateCheck:
         """Read the pods, or answer the gates' queries as Prometheus would."""
@@ -219,45 +277,79 @@ class Rollout:
             check = self._log.check(state, self._read_pods(gates[0]), now)
         else:
             results = tuple(self._check_gate(index, state, now) for index in range(len(gates)))
-            check = GateCheck(now, results, self.scenario.is_envoy)
+            is_open = any(pod.canary.count_open(self._find_last(pod)) for pod in self.pods)
+            check = GateCheck(now, results, self.scenario.is_envoy and not is_open)
         self.checks.append((state, check))
         return check
 
     def _read_pods(self, gate: Gate) -> Scrape:
         def read(version: Version) -> Stats:
             requests = version.count(-math.inf, self.second)
+            stats = Stats(answered=requests.total)
             if gate.metric == "latency":
-                return {"answered": requests.total, **_list_buckets(gate, requests)}
-            bad = "errors" if gate.metric == "error-rate" else "client_errors"
-            return {"answered": requests.total, bad: requests.bad}
+                buckets = _list_buckets(gate, requests)
+                stats["buckets"] = {1000 * bound: count for bound, count in buckets.items()}
+            else:
+                stats["errors" if gate.metric == "error-rate" else "client_errors"] = requests.bad
+            if version.sent:
+                stats["sent"] = requests.total + version.count_unanswered(self.second)
+                stats["active"] = version.count_open(self.second)
+            return stats
 
         pods = enumerate(self.pods)
         return Scrape({str(key): Versions(read(pod.canary), read(pod.stable)) for key, pod in pods})
 
     def _check_gate(self, index: int, state: RolloutState, now: datetime) -> GateResult:
         gate = state.plan.gates[index]
-        window = min(gate.window or DEFAULT_WINDOW, now - (state.progress.serving_since or now))
-        seconds = {"ever": math.inf, "window": window.total_seconds(), "hour": 3600}
+        window = gate_checks.get_window(gate, state, now)
+        age = timedelta(seconds=self.second - min(map(self._find_last, self.pods)))
         canary, stable = (
-            {span: self._count(side, length) for span, length in seconds.items()}
+            Spans(
+                ever=_to_totals(gate, self._count(side, math.inf)),
+                window=_to_totals(gate, self._count(side, window)),
+                hour=_to_totals(gate, self._count(side, 3600)),
+                age=age,
+            )
             for side in ("canary", "stable")
         )
-        result = gate_checks.evaluate_gate(gate, _list_values(gate, canary["window"], stable))
+        if self.scenario.is_envoy:
+            canary = self._add_abandoned(canary, window)
+        values = request_totals.list_values(gate, canary, stable, 0)
+        result = gate_checks.evaluate_gate(gate, values)
         queries = gate_checks.build_evidence_queries(index, result, state, now)
-        age = self.second - min(self._find_scrape(pod, 0, math.floor) for pod in self.pods)
-        samples = (_list_samples(gate, spans, age) for spans in (canary, stable)[: len(queries)])
-        return gate_checks.add_evidence(gate, result, state, *samples)
+        if not queries:
+            return result
+        return gate_checks.add_measurement(gate, result, canary, stable if queries[1:] else None)
+
+    def _add_abandoned(self, canary: Spans, seconds: float) -> Spans:
+        """Estimate them from one pod's scrapes, as `request_metrics` does."""
+        (pod,) = self.pods
+        first, last = self._find_scrape(pod, seconds, math.ceil), self._find_last(pod)
+        version = pod.canary
+        unanswered = version.count_unanswered(last)
+        backlog = Backlog(unanswered, unanswered - version.count_open(last))
+        scrapes = range(round((last - first) / self.scrape) + 1)
+        fewest = min((version.count_open(first + i * self.scrape) for i in scrapes), default=0)
+        earlier = max(0, version.count_unanswered(first) - fewest)
+        return canary._replace(
+            ever=canary.ever._replace(abandoned=backlog.unaccounted),
+            window=canary.window._replace(abandoned=max(0, backlog.unaccounted - earlier)),
+            backlog=backlog,
+        )
 
     def _count(self, side: str, seconds: float) -> Requests:
         """Return what the scrapes of the last seconds show of a version."""
         counts = []
         for pod in self.pods:
-            version, end = getattr(pod, side), self._find_scrape(pod, 0, math.floor)
+            version, end = getattr(pod, side), self._find_last(pod)
             start = self._find_scrape(pod, seconds, math.ceil) if seconds < math.inf else -seconds
             if start < end and not version.count(-math.inf, start - self.scrape).total:
                 start -= self.scrape  # series that are new count from zero
             counts.append(version.count(min(start, end), end))
         return Requests(*map(sum, zip(*counts, strict=True)))
+
+    def _find_last(self, pod: Pod) -> float:
+        return self._find_scrape(pod, 0, math.floor)
 
     def _find_scrape(self, pod: Pod, ago: float, to_whole: Callable[[float], int]) -> float:
         scrapes = to_whole((self.second - ago - pod.first_scrape) / self.scrape)
@@ -271,55 +363,35 @@ def _list_buckets(gate: Gate, requests: Requests) -> dict[float, int]:
     fast = requests.total - requests.bad
     counts = (fast - requests.near_limit, fast, requests.total, requests.total)
     edges = (*bounds[index - 1 : index + 2], math.inf)
-    return {1000.0 * edge: count for edge, count in zip(edges, counts, strict=True)}
+    return dict(zip(edges, counts, strict=True))
 
 
-def _list_values(gate: Gate, canary: Requests, stable: Mapping[str, Requests]) -> list[float]:
-    if not canary.total:
-        return []
+def _to_totals(gate: Gate, requests: Requests) -> Totals:
     if gate.metric == "latency":
-        rank, lower, below = canary.total * (gate.percentile or 99) / 100, 0.0, 0
-        for upper, count in _list_buckets(gate, canary).items():
-            if count >= rank:
-                return [(lower + (upper - lower) * (rank - below) / (count - below)) / 1000]
-            lower, below = upper, count
+        return Totals(requests.total, buckets=_list_buckets(gate, requests))
     if gate.metric == "error-rate":
-        return [canary.bad / canary.total]
-    counts = (stable["window"], stable["hour"])
-    baseline = next((item.bad / item.total for item in counts if item.total), 0)
-    return [max(0, canary.bad / canary.total - baseline)]
-
-
-def _list_samples(
-    gate: Gate, spans: Mapping[str, Requests], age: float
-) -> Iterator[tuple[Mapping[str, str], float]]:
-    yield {"span": "ever", "count": "age"}, age
-    for span, requests in spans.items():
-        answered = {"span": span, "count": "answered"}
-        if gate.metric == "latency":
-            for bound, count in _list_buckets(gate, requests).items():
-                yield {**answered, "le": str(bound)}, count
-        else:
-            yield answered, requests.total
-            yield {"span": span, "count": "bad"}, requests.bad
+        return Totals(requests.total, errors=requests.bad)
+    return Totals(requests.total, client_errors=requests.bad)
 
 
 def measure_odds(
     scenario: Scenario, rate: float, runs: int, scrape: float, source: Source = "prometheus"
 ) -> dict[str, float]:
     """Return the percentages of rollouts by their end, and their mean losses and minutes."""
-    phases, lost, seconds = [], 0, 0.0
+    phases, advanced, lost, seconds = [], 0, 0, 0.0
     for seed in range(runs):
         rollout = Rollout(scenario, rate, seed, scrape, source)
         phases.append(
             rollout.run(QUIET_GIVE_UP_SECONDS if 0 < rate < 0.1 else GIVE_UP_SECONDS).phase
         )
-        lost += sum(len(pod.canary.bad) for pod in rollout.pods)
+        lost += rollout.lost
+        advanced += any(state.progress.step > 1 for state, _ in rollout.checks)
         seconds += rollout.second
     return {
         "rolled_back": 100 * phases.count("RolledBack") / runs,
         "promoted": 100 * phases.count("Succeeded") / runs,
         "waiting": 100 * phases.count("Progressing") / runs,
+        "advanced": 100 * advanced / runs,
         "lost": lost / runs,
         "minutes": seconds / 60 / runs,
     }
@@ -330,7 +402,8 @@ def measure(runs: int = 400, scrape: int = 15) -> dict[str, float]:
 
     Rollouts above the guide's rates take long to simulate, so a quarter as many of them run.
     """
-    rows = {name: Row(scenario, RATES, scrape) for name, scenario in SCENARIOS.items()} | HARD_ROWS
+    rows = {name: Row(scenario, RATES, scrape) for name, scenario in SCENARIOS.items()}
+    rows |= HARD_ROWS | HANGING_ROWS
     return {
         f"{source}_{name}_at_{rate:g}_{key}": value
         for source in SOURCES

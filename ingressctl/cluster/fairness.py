@@ -32,6 +32,25 @@ class NestedLimiter:
             yield
 
 
+class Pacer:
+    """Limits the rate of work for each key, after a first burst."""
+
+    def __init__(self, per_second: float, burst: int) -> None:
+        self._spacing, self._allowance = 1 / per_second, burst / per_second
+        self._busy_until: dict[str, float] = {}
+
+    async def wait(self, key: str) -> None:
+        """Return when the key's next piece of work may start."""
+        while True:
+            now = asyncio.get_running_loop().time()
+            self._busy_until = {name: end for name, end in self._busy_until.items() if end > now}
+            until = self._busy_until.get(key, now) + self._spacing
+            if until - now <= self._allowance:
+                self._busy_until[key] = until
+                return
+            await asyncio.sleep(until - now - self._allowance + self._spacing / 2)
+
+
 class RoundRobin:
     """A queue in which namespaces take turns, and the objects of each keep their order."""
 

@@ -184,8 +184,9 @@ GATE_WITHOUT_METRICS = define(
     "{remedy}",
 )
 """Cause: A gate of a rollout plan has no metrics for the canary. It needs a Prometheus that the
-controller lacks, its source cannot be read, or the gateway does not count requests by backend. The
-rollout does not start. The level is lowered to `info` if the gateway is merely unknown.
+controller lacks, a gateway cannot be read, or the series lack the backend, the response codes or
+the buckets. The rollout does not start. The level is lowered to `info` if the gateway is merely
+unknown.
 
 Example: A plan has a gate with a `query`, and the chart value `prometheusUrl` is empty.
 
@@ -274,7 +275,9 @@ LATENCY_LIMIT_ROUNDED = define(
     "set max to {choices}",
 )
 """Cause: A gateway counts durations in buckets, and a request is slow only if its bucket proves it.
-So a gate's `max` is rounded up to the next bound. This finding assumes the default buckets.
+So a gate's `max` is rounded up to the next bound. This finding assumes the default buckets of Envoy
+and Istio: 0.5, 1, 5, 10, 25, 50, 100, 250 and 500 ms, and 1, 2.5, 5, 10, 30, 60, 300, 600, 1800 and
+3600 s.
 
 Example: Envoy's buckets end at 10 and 30 s. So a gate with `max: 20s` passes a model that
 takes 29 s.
@@ -587,6 +590,23 @@ Example: A rollout has succeeded under a full quota, and a commit moves its `sto
 
 Fix: Add room until the promotion has ended. Or let that change give the predictor the canary's name
 too, if no pod calls the predictor's Service by its old name. The next canary needs another name.
+"""
+
+GATE_MISSES_GRPC_ERRORS = define(
+    "IC7240",
+    "warning",
+    "rollout gate cannot see gRPC errors",
+    "gate {gate} cannot see a failed gRPC call, which this gateway counts as the HTTP status 200",
+    "add a gate with a query for your model server's failed requests, which needs prometheusUrl",
+)
+"""Cause: A gRPC call fails with the HTTP status 200 and a status of its own. Only Istio's series
+have that status: those of a bad request, such as `INVALID_ARGUMENT`, count as 4xx, and all others
+as errors. On any other gateway, a canary that fails every call passes an `error-rate` gate.
+
+Example: A predictor behind Kourier has a port named `h2c`, and its plan has that gate.
+
+Fix: Add a gate with a `query` for the server's own metrics, such as Triton's
+`nv_inference_request_failure`. The finding is not reported for a plan that has a query.
 """
 
 PLAN_REACHES_PODS = define(

@@ -9,16 +9,26 @@ from datetime import datetime, timedelta
 from typing import Literal, NamedTuple
 
 from ingressctl.api.formats import promql, request_metrics
-from ingressctl.api.kserve.gate_tallies import Counters, Tally
+from ingressctl.api.kserve.gate_tallies import Backlog, Tally
 from ingressctl.api.kserve.rollout_plans import DEFAULT_PERCENTILE, DEFAULT_WINDOW, Gate, Plan
 from ingressctl.api.kserve.rollouts import Progress, RolloutState
 from ingressctl.api.records import replace
 from ingressctl.api.traffic import FULL_PERCENT
-from ingressctl.rollouts import gate_evidence
-from ingressctl.rollouts.gate_evidence import MIN_REQUESTS, Measurement, Reading
+from ingressctl.rollouts import gate_evidence, request_totals
+from ingressctl.rollouts.gate_evidence import MIN_REQUESTS, Measurement
+from ingressctl.rollouts.request_totals import Spans, Totals
 
 SCRAPE_DELAY = timedelta(minutes=1)
 """The time until a counted request is in Prometheus, which is its default scrape interval."""
+STABLE_WAIT = timedelta(minutes=2)
+"""How long a held canary waits for a request to the stable version before that is a problem."""
+
+_RESTORE = "restore them in Istio's Telemetry resources, or wherever else they are dropped"
+GAPS: Mapping[request_metrics.Gap, str] = {
+    "codes": f"the gateway's series have no response codes; {_RESTORE}",
+    "buckets": f"the gateway's series have no latency buckets; {_RESTORE}",
+}
+"""What the series can lack, as the cause and the remedy."""
 
 _PARTS: Mapping[str, request_metrics.Part] = {
     "error-rate": "errors",
@@ -51,6 +61,8 @@ class GateCheck(NamedTuple):
     """Whether the gateway reports that no request to the canary is in progress."""
     delay: timedelta = SCRAPE_DELAY
     """How long the source may take to show a request that has ended."""
+    advice: str = ""
+    """What to do if the canary lacks requests, and the source shows none to the stable version."""
 
 
 class CountedCheck(NamedTuple):
@@ -65,7 +77,7 @@ def build_query(gate: Gate, state: RolloutState, now: datetime) -> str:
     """Return the PromQL for a gate's value."""
     if gate.metric is None:
         return promql.substitute(gate.query, state.names)
-    seconds = _get_window(gate, state, now)
+    seconds = get_window(gate, state, now)
     if gate.metric == "error-rate":
         return request_metrics.build_error_rate(state.series, seconds)
     if gate.metric == "client-error-rate":
@@ -84,8 +96,8 @@ def get_default_baseline(state: RolloutState) -> float:
     return 1 if state.progress.weight == FULL_PERCENT and had_traffic(state) else 0
 
 
-def _get_window(gate: Gate, state: RolloutState, now: datetime) -> float:
-    """A built-in gate reads no further back than the start of the step's pause.
+def get_window(gate: Gate, state: RolloutState, now: datetime) -> float:
+    """Return the seconds that a built-in gate reads, which do not predate the step's pause.
 
     Before that, the same series may have counted an earlier model, or on Envoy Gateway another
     backend.
@@ -116,12 +128,40 @@ def evaluate_gate(gate: Gate, values: Sequence[float]) -> GateResult:
     return GateResult("inconclusive", f"{subject}: the query returned {returned}")
 
 
-def evaluate_stable(state: RolloutState, advice: str, *, is_seen: bool) -> GateResult:
-    """Judge a source that responds. If it has never seen the stable version, it may be blind."""
-    if is_seen or state.is_stable_down or not state.stable_series:
+def evaluate_stable(
+    state: RolloutState, advice: str, watched: timedelta | None, *, has_risen: bool
+) -> GateResult:
+    """Judge a source that responds. It is blind until it shows a client of the stable version.
+
+    `watched` is the time without probes in which it has counted, or None if it has no series.
+    """
+    if has_risen or state.is_stable_down or not state.stable_series:
         return GateResult("passed")
-    problem = f"the gates have seen 0 requests to {state.names['stable']}; send it one, or {advice}"
+    stable = state.names["stable"]
+    if watched is not None and watched < STABLE_WAIT:
+        return GateResult("unproven", f"waiting for the gates to see a request to {stable}")
+    if watched is None and any(series.proxy == "istio" for series in state.stable_series):
+        advice += "; no Telemetry resource may drop istio_requests_total or its standard labels"
+    problem = f"the gates have seen 0 requests to {stable}; send it some, or {advice}"
     return GateResult("quiet", problem)
+
+
+def get_time_without_probes(state: RolloutState, now: datetime) -> timedelta:
+    """Return how far back, up to an hour, every request to the stable version is a client's."""
+    hour = timedelta(seconds=request_metrics.BASELINE_SECONDS)
+    return max(timedelta(), min(hour, now - state.probed_until)) if state.probed_until else hour
+
+
+def list_needs(gates: Iterable[Gate]) -> set[request_metrics.Gap]:
+    """Return what the series must have for some gates."""
+    return {"buckets" if gate.metric == "latency" else "codes" for gate in gates if gate.metric}
+
+
+def withhold_pass(gate: Gate, result: GateResult, gap: GateResult) -> GateResult:
+    """Return the result of a gate that saw only part of the requests. Those can still fail it."""
+    if result.verdict == "failed":
+        return result._replace(message=f"{result.message} ({gap.message})")
+    return GateResult(gap.verdict, f"gate {gate.title}: {gap.message}")
 
 
 def build_evidence_queries(
@@ -135,7 +175,7 @@ def build_evidence_queries(
     if gate.metric is None or result.value is None:
         return []
     is_healthy = result.verdict == "passed" and _get_key(index, gate) not in state.progress.tallies
-    part, spans = _PARTS[gate.metric], {"window": _get_window(gate, state, now)}
+    part, spans = _PARTS[gate.metric], {"window": get_window(gate, state, now)}
     queries = [request_metrics.build_counters(state.series, part, spans)]
     if state.stable_series and not is_healthy:
         spans["hour"] = request_metrics.BASELINE_SECONDS
@@ -146,13 +186,21 @@ def build_evidence_queries(
 def add_evidence(
     gate: Gate, result: GateResult, state: RolloutState, canary: Samples = (), stable: Samples = ()
 ) -> GateResult:
-    """Return the result with the responses to `build_evidence_queries`.
+    """Return the result with the responses to `build_evidence_queries`."""
+    spans = _parse_spans(gate, state, canary)
+    if spans is None:
+        return result
+    return add_measurement(gate, result, spans, _parse_spans(gate, state, stable))
+
+
+def add_measurement(
+    gate: Gate, result: GateResult, canary: Spans, stable: Spans | None
+) -> GateResult:
+    """Return the result with the requests behind it.
 
     A percentile is only an estimate within its bucket, so the buckets have the last word.
     """
-    reading = _read_counters(gate, state, canary)
-    if reading is None:
-        return result
+    reading = request_totals.build_reading(gate, canary)
     if reading.bound and result.verdict == "failed":
         window = gate_evidence.to_counts(reading.window)
         if window.total and not window.exceeds(gate_evidence.get_limit(gate)):
@@ -160,11 +208,12 @@ def add_evidence(
         else:
             message = f"gate {gate.title}: {result.value:g}s is above {reading.bound:g}s"
             result = result._replace(message=message)
-    return result._replace(measurement=Measurement(reading, _read_counters(gate, state, stable)))
+    baseline = request_totals.build_reading(gate, stable) if stable else None
+    return result._replace(measurement=Measurement(reading, baseline))
 
 
-def _read_counters(gate: Gate, state: RolloutState, samples: Samples) -> Reading | None:
-    spans: dict[str, dict[str, float]] = defaultdict(dict)
+def _parse_spans(gate: Gate, state: RolloutState, samples: Samples) -> Spans | None:
+    counts: dict[str, dict[str, float]] = defaultdict(dict)
     buckets: dict[str, dict[float, float]] = defaultdict(dict)
     units = state.series[0].units_per_second if state.series else 1
     for labels, value in samples:
@@ -173,26 +222,26 @@ def _read_counters(gate: Gate, state: RolloutState, samples: Samples) -> Reading
         if "le" in labels:
             buckets[labels["span"]][float(labels["le"]) / units] = value
         else:
-            spans[labels["span"]][labels["count"]] = value
-    if not (spans or buckets):
+            counts[labels["span"]][labels["count"]] = value
+    if not (counts or buckets):
         return None
-    bound = find_bound(gate, buckets["ever"]) if gate.metric == "latency" else None
 
-    def read(span: str) -> Counters:
-        answered, bad = spans[span].get("answered", 0), spans[span].get("bad", 0)
-        if bound:  # so far, only the timeouts are bad
-            measured = buckets[span].get(math.inf, 0)
-            fast = buckets[span].get(bound, measured)
-            answered, bad = measured + bad, max(0, measured - fast) + bad
-        return Counters(round(answered), round(bad), round(spans[span].get("abandoned", 0)))
+    def read(span: str) -> Totals:
+        bad = counts[span].get("bad", 0)
+        return Totals(
+            answered=counts[span].get("answered", 0),
+            errors=bad if gate.metric == "error-rate" else 0,
+            client_errors=bad if gate.metric == "client-error-rate" else 0,
+            timeouts=bad if gate.metric == "latency" else 0,
+            abandoned=counts[span].get("abandoned", 0),
+            buckets=buckets[span],
+        )
 
-    age = timedelta(seconds=spans["ever"].get("age", 0))
-    return Reading(read("ever"), read("window"), read("hour"), age, bound)
-
-
-def find_bound(gate: Gate, bounds: Iterable[float]) -> float:
-    """Return the limit that a latency gate can check: its `max`, rounded up to a bucket's bound."""
-    return min((bound for bound in bounds if gate.max <= bound < math.inf), default=gate.max)
+    ever, backlog = read("ever"), None
+    if (active := counts["ever"].get("active")) is not None:
+        backlog = Backlog(round(ever.abandoned + active), round(ever.abandoned))
+    age = timedelta(seconds=counts["ever"].get("age", 0))
+    return Spans(ever, read("window"), read("hour"), age, backlog)
 
 
 def count_first_read(state: RolloutState, check: GateCheck) -> CountedCheck:
@@ -201,7 +250,11 @@ def count_first_read(state: RolloutState, check: GateCheck) -> CountedCheck:
     A plan with an `inconclusiveLimit` gives up, when its first step would have.
     """
     plan, (result,) = state.plan, check.results
-    progress = replace(state.progress, unreadable=result.message, checked_at=check.time)
+    progress = replace(state.progress, checked_at=check.time)
+    if result.verdict == "unproven":  # an earlier problem may still exist, so its report stays
+        message = progress.message if progress.unreadable or state.wait else result.message
+        return CountedCheck(replace(progress, message=message), result.message)
+    progress = replace(progress, unreadable=result.message)
     if result.verdict == "passed" or plan.inconclusive_limit is None:
         return CountedCheck(progress, result.message)
     progress = replace(progress, inconclusive=progress.inconclusive + 1)
@@ -234,7 +287,9 @@ def count_check(state: RolloutState, check: GateCheck, *, is_final: bool) -> Cou
     kept = max((tally.failures for tally in tallies.values()), default=0)
     counted = progress.failures + ("failed" in verdicts)
     progress = replace(progress, tallies=tallies, failures=max(counted - forgiven, kept))
-    progress = _add_requests(progress, plan.gates, results)
+    previous = max(filter(None, (progress.checked_at, progress.measured_since)), default=check.time)
+    has_probes = state.is_probed_after(previous - check.delay)
+    progress = _add_requests(progress, plan.gates, results, has_probes=has_probes)
     message = "; ".join(result.message for result in results if result.verdict != "passed")
     if "failed" in verdicts:
         message += f" (failed check {progress.failures} of {plan.failure_limit})"
@@ -247,7 +302,10 @@ def count_check(state: RolloutState, check: GateCheck, *, is_final: bool) -> Cou
         progress = replace(progress, inconclusive=0)
     is_counted = any(result.measurement for result in results)
     if "quiet" in verdicts or (is_counted and not message and progress.requests < MIN_REQUESTS):
-        return CountedCheck(progress, f"waiting for requests; {describe_requests(progress)}")
+        parts = ["waiting for requests", describe_requests(progress)]
+        if check.advice and "quiet" in verdicts and progress.weight < FULL_PERCENT:
+            parts.append(f"the stable version has none either; {check.advice}")
+        return CountedCheck(progress, "; ".join(parts))
     return CountedCheck(progress, message)
 
 
@@ -259,9 +317,12 @@ def describe_requests(progress: Progress) -> str:
 
 
 def _add_requests(
-    progress: Progress, gates: Sequence[Gate], results: Sequence[GateResult]
+    progress: Progress, gates: Sequence[Gate], results: Sequence[GateResult], *, has_probes: bool
 ) -> Progress:
-    """Count the canary's new requests, and record the limits that differ from the plan's."""
+    """Count the canary's new requests, and record the limits that differ from the plan's.
+
+    No label tells the network layer's probes from clients, so a period with probes counts nothing.
+    """
     readings = [
         (gate, result.measurement.canary)
         for gate, result in zip(gates, results, strict=True)
@@ -275,7 +336,7 @@ def _add_requests(
         for gate, reading in readings
         if reading.bound and reading.bound != gate.max
     }
-    requests = progress.requests + new
+    requests = progress.requests + (0 if has_probes else new)
     return replace(progress, counters=counters, requests=requests, latency_bounds=bounds)
 
 

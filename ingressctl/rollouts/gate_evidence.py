@@ -11,7 +11,7 @@ import math
 from datetime import datetime, timedelta
 from typing import NamedTuple
 
-from ingressctl.api.kserve.gate_tallies import Counters, Counts, Tally, VersionTally
+from ingressctl.api.kserve.gate_tallies import Backlog, Counters, Counts, Tally, VersionTally
 from ingressctl.api.kserve.rollout_plans import DEFAULT_PERCENTILE, DEFAULT_WINDOW, Gate
 from ingressctl.api.kserve.rollouts import RolloutState
 from ingressctl.api.records import replace
@@ -58,6 +58,7 @@ class Reading(NamedTuple):
     """The time since the oldest of the gateway pods' latest scrapes."""
     bound: float | None = None
     """For a latency gate, the seconds above which a bucket proves a request slow."""
+    backlog: Backlog | None = None
 
 
 class Measurement(NamedTuple):

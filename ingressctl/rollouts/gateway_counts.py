@@ -1,4 +1,4 @@
-"""Turn readings of gateway pods into the numbers that Prometheus would give to the gates.
+"""Check built-in gates on readings of the gateway's pods, for a controller without Prometheus.
 
 A pod counts from its second reading, by how far its counters have risen. So a pod that is new, has
 restarted or could not be read adds no old request, and one that is gone takes none away.
@@ -6,25 +6,32 @@ restarted or could not be read adds no old request, and one that is gone takes n
 
 from __future__ import annotations
 
-import math
-from collections import defaultdict, deque
-from collections.abc import Iterable, Iterator, Mapping
+from collections import deque
+from collections.abc import Collection, Iterable, Mapping
 from datetime import datetime, timedelta
 from typing import NamedTuple
 
 from ingressctl.api.formats.proxy_stats import Stats
-from ingressctl.api.formats.request_metrics import UNANSWERED_SECONDS
-from ingressctl.api.kserve.rollout_plans import DEFAULT_PERCENTILE, DEFAULT_WINDOW, Gate
+from ingressctl.api.formats.request_metrics import BASELINE_SECONDS
+from ingressctl.api.kserve.gate_tallies import Backlog
+from ingressctl.api.kserve.rollout_plans import DEFAULT_WINDOW, Gate
 from ingressctl.api.kserve.rollouts import RolloutState
-from ingressctl.rollouts import gate_checks
+from ingressctl.rollouts import gate_checks, request_totals
 from ingressctl.rollouts.gate_checks import GateCheck, GateResult
+from ingressctl.rollouts.pod_counter import PodCounter
+from ingressctl.rollouts.request_totals import Spans, Totals
 
 MAX_READINGS = 240
 """A window that spans more checks is cut to this many."""
+_HOUR, _HISTORY_SPACING = timedelta(seconds=BASELINE_SECONDS), timedelta(minutes=1)
+_ADVICE = (
+    "if its callers bypass the gateway, as those with sidecars do, set prometheusUrl; "
+    "if they use another gateway, list all gateways in rolloutGateways"
+)
 
 
 class Versions(NamedTuple):
-    """The counters of both versions."""
+    """One pod's counters for both versions."""
 
     canary: Stats
     stable: Stats
@@ -36,159 +43,173 @@ class Scrape(NamedTuple):
     pods: Mapping[str, Versions]
     is_complete: bool = True
     problem: str = ""
-    """Set if none of a gateway's pods could be read."""
+    """Why a whole gateway could not be read, and the remedy."""
+    pod_problem: str = ""
+    """Why a ready pod could not be read, while others of its gateway could."""
+
+
+class _Snapshot(NamedTuple):
+    """The running totals at one reading."""
+
+    time: datetime
+    canary: Totals
+    stable: Totals
+
+
+class _Version:
+    """The running totals of one version at all pods."""
+
+    def __init__(self) -> None:
+        self.totals, self.backlog = Totals(), Backlog()
+        self._pods: dict[str, PodCounter] = {}
+
+    def add(self, pods: Mapping[str, Stats], now: datetime, oldest: datetime) -> None:
+        """Count what is new. A pod that was last read before `oldest` starts again."""
+        self._pods = {key: pod for key, pod in self._pods.items() if pod.read_at >= oldest}
+        for key, stats in pods.items():
+            pod = self._pods.get(key)
+            if pod is None or pod.has_restarted(stats):
+                self._pods[key] = PodCounter(stats, now)
+            else:
+                requests, backlog = pod.count(stats, now)
+                self.totals, self.backlog = self.totals.plus(requests), self.backlog + backlog
+
+    def sum_pods(self) -> Totals:
+        """Return all that the known pods have counted since they started."""
+        totals = Totals()
+        for pod in self._pods.values():
+            totals = totals.plus(pod.totals)
+        return totals
+
+
+class FirstRead:
+    """Watch the stable version while the canary is held, until a client's request has come."""
+
+    def __init__(self) -> None:
+        self._stable = _Version()
+        self._since: datetime | None = None
+
+    def check(self, state: RolloutState, scrape: Scrape, now: datetime) -> GateResult:
+        """Add a reading, and return whether the gates could see the canary."""
+        if scrape.problem:
+            return GateResult("inconclusive", scrape.problem)
+        if self._since is None or state.is_probed_after(self._since):
+            self._stable, self._since = _Version(), now
+        pods = {key: pod.stable for key, pod in scrape.pods.items()}
+        self._stable.add(pods, now, oldest=now - _HOUR)
+        seen = self._stable.totals
+        if problem := _describe_gap(state.plan.gates, seen, pods.values()):
+            self._stable.totals = Totals()  # so that only new requests show a correction
+            return GateResult("inconclusive", problem)
+        has_series = any(stats.get("answered") for stats in pods.values())
+        watched = now - self._since if has_series else None
+        return gate_checks.evaluate_stable(state, _ADVICE, watched, has_risen=seen.answered > 0)
 
 
 class RequestLog:
     """The running totals of one rollout, as far back as its gates read."""
 
     def __init__(self) -> None:
-        self._pods: dict[str, tuple[datetime, Versions]] = {}
-        self._totals: deque[tuple[datetime, Versions]] = deque(maxlen=MAX_READINGS)
-        self._first_stable: Stats = {}
+        self._canary, self._stable = _Version(), _Version()
+        self._snapshots: deque[_Snapshot] = deque(maxlen=MAX_READINGS)
+        """Those since `_start`, as far back as the longest window."""
+        self._history: deque[_Snapshot] = deque()
+        """One for each minute of the last hour, across the steps."""
         self._start: datetime | None = None
+        self._was_unread = False
 
     def needs_baseline(self, state: RolloutState) -> bool:
         """Return whether the gates have begun a period that has no first reading yet."""
         return state.progress.measured_since not in (None, self._start)
 
     def set_baseline(self, state: RolloutState, scrape: Scrape, now: datetime) -> None:
-        """Count from this reading on."""
-        self._start = state.progress.measured_since
-        self._pods = {key: (now, _start_counting(pod)) for key, pod in scrape.pods.items()}
-        if self._totals:
-            totals = self._totals[-1][1]
-        else:  # the stored tallies may have these sums from an earlier leader
-            totals = _sum_versions(pod for _, pod in self._pods.values())
-            self._first_stable = totals.stable
-        self._totals.clear()
-        self._totals.append((now, totals))
+        """Begin the gates' windows at this reading."""
+        self._count(state, scrape, now)
+        if self._start is None:  # the stored tallies may have these sums from an earlier leader
+            for version in (self._canary, self._stable):
+                version.totals = version.sum_pods()
+        self._start, self._was_unread = state.progress.measured_since, bool(scrape.problem)
+        self._snapshots.clear()
+        self._take_snapshot(state, now)
 
     def check(self, state: RolloutState, scrape: Scrape, now: datetime) -> GateCheck:
         """Add a later reading, and return the results of the gates, which must be built in."""
-        plan = state.plan
-        longest = max(gate.window or DEFAULT_WINDOW for gate in plan.gates)
-        self._add(scrape, now, oldest=now - longest - 2 * plan.interval)
+        # A new leader or a gateway that is back has been read only once, which counts nothing.
+        is_early = self._was_unread or now - self._snapshots[0].time < state.plan.interval / 2
+        self._was_unread = bool(scrape.problem)
+        self._count(state, scrape, now)
+        self._take_snapshot(state, now)
+        canaries = [pod.canary for pod in scrape.pods.values()]
+        results = []
+        for gate in state.plan.gates:
+            canary, stable = self._get_spans(gate)
+            result = _evaluate(gate, state, canary, stable)
+            if problem := scrape.problem or _describe_gap([gate], canary.window, canaries):
+                gap = GateResult("inconclusive", problem)
+                result = gate_checks.withhold_pass(gate, result, gap)
+            elif is_early:
+                result = GateResult("unproven", f"gate {gate.title}: counting has only just begun")
+            elif scrape.pod_problem:
+                gap = GateResult("unproven", scrape.pod_problem)
+                result = gate_checks.withhold_pass(gate, result, gap)
+            results.append(result)
         is_idle = (
             scrape.is_complete
             and all(series.attempts for series in state.series)
-            and not any(pod.canary.get("active") for pod in scrape.pods.values())
+            and not any(stats.get("active") for stats in canaries)
         )
-        results = tuple(self._check_gate(gate, state, scrape, now) for gate in plan.gates)
-        return GateCheck(now, results, is_idle, delay=timedelta())
+        is_bypassed = self._stable.totals.answered == self._snapshots[0].stable.answered
+        return GateCheck(now, tuple(results), is_idle, timedelta(), _ADVICE if is_bypassed else "")
 
-    def _add(self, scrape: Scrape, now: datetime, oldest: datetime) -> None:
-        self._pods = {key: pod for key, pod in self._pods.items() if pod[0] >= oldest}
-        rises = []
-        for key, pod in scrape.pods.items():
-            before = self._pods[key][1] if key in self._pods else None
-            if before is None or any(map(_has_reset, before, pod)):
-                self._pods[key] = now, _start_counting(pod)
-                continue
-            after = Versions(*map(_add_abandoned, before, pod))
-            rises.append(Versions(*map(_subtract, after, before)))
-            self._pods[key] = now, after
-        self._totals.append((now, _sum_versions((self._totals[-1][1], *rises))))
-        while len(self._totals) > 2 and self._totals[0][0] < oldest:
-            self._totals.popleft()
+    def _count(self, state: RolloutState, scrape: Scrape, now: datetime) -> None:
+        oldest = _get_oldest(state, now)
+        self._canary.add({key: pod.canary for key, pod in scrape.pods.items()}, now, oldest)
+        self._stable.add({key: pod.stable for key, pod in scrape.pods.items()}, now, oldest)
 
-    def _check_gate(
-        self, gate: Gate, state: RolloutState, scrape: Scrape, now: datetime
-    ) -> GateResult:
-        *earlier, (_, totals) = self._totals
-        start = now - (gate.window or DEFAULT_WINDOW)
-        _, base = min(earlier, key=lambda reading: abs(reading[0] - start))
-        window = Versions(*map(_subtract, totals, base))
-        hour = _subtract(totals.stable, self._first_stable)
-        values = _list_values(gate, state, window, hour)
-        if scrape.problem and not values:
-            return GateResult("inconclusive", f"gate {gate.title}: {scrape.problem}")
-        if not scrape.pods:  # the window has only what earlier checks have judged
-            return GateResult("unproven", f"gate {gate.title}: {scrape.problem}")
-        if now - earlier[0][0] < state.plan.interval / 2:  # as after a change of leader
-            return GateResult("unproven", f"gate {gate.title}: counting has only just begun")
-        canary = _list_samples(gate, ever=totals.canary, window=window.canary)
-        stable = _list_samples(gate, ever=totals.stable, window=window.stable, hour=hour)
-        result = gate_checks.evaluate_gate(gate, values)
-        return gate_checks.add_evidence(gate, result, state, canary, stable)
+    def _take_snapshot(self, state: RolloutState, now: datetime) -> None:
+        snapshot = _Snapshot(now, self._canary.totals, self._stable.totals)
+        self._snapshots.append(snapshot)
+        while len(self._snapshots) > 2 and self._snapshots[0].time < _get_oldest(state, now):
+            self._snapshots.popleft()
+        if not self._history or now - self._history[-1].time >= _HISTORY_SPACING:
+            self._history.append(snapshot)
+        while self._history[0].time < now - _HOUR:
+            self._history.popleft()
+
+    def _get_spans(self, gate: Gate) -> tuple[Spans, Spans]:
+        """Return the canary's totals and the stable version's, as of the latest snapshot."""
+        *earlier, last = self._snapshots
+        start = last.time - (gate.window or DEFAULT_WINDOW)
+        first = min(earlier, key=lambda snapshot: abs(snapshot.time - start))
+        hour = last.stable.since(self._history[0].stable)
+        return (
+            Spans(last.canary, last.canary.since(first.canary), backlog=self._canary.backlog),
+            Spans(last.stable, last.stable.since(first.stable), hour),
+        )
 
 
-def _count_unanswered(stats: Stats) -> int:
-    if "sent" not in stats:  # Istio counts them as answered, with the code 0
-        return 0
-    return stats["sent"] - stats.get("answered", 0) - stats.get("retried", 0)
+def _get_oldest(state: RolloutState, now: datetime) -> datetime:
+    """Return the time before which no gate needs a reading."""
+    longest = max(gate.window or DEFAULT_WINDOW for gate in state.plan.gates)
+    return now - longest - 2 * state.plan.interval
 
 
-def _start_counting(pod: Versions) -> Versions:
-    """The requests in progress may be streams, so none of them is ever taken as abandoned."""
-    return Versions(*({**stats, "abandoned": _count_unanswered(stats)} for stats in pod))
+def _evaluate(gate: Gate, state: RolloutState, canary: Spans, stable: Spans) -> GateResult:
+    baseline = gate_checks.get_default_baseline(state)
+    values = request_totals.list_values(gate, canary, stable, baseline)
+    return gate_checks.add_measurement(
+        gate, gate_checks.evaluate_gate(gate, values), canary, stable
+    )
 
 
-def _add_abandoned(before: Stats, stats: Stats) -> Stats:
-    """Envoy has no counter for the requests that ended before their response began.
-
-    They are the sent ones that are not answered, retried or in progress. An open stream is both
-    answered and in progress, which lowers that number, so only its highest value counts.
-    """
-    abandoned = _count_unanswered(stats) - stats.get("active", 0)
-    return {**stats, "abandoned": max(before["abandoned"], abandoned)}
-
-
-def _has_reset(before: Stats, stats: Stats) -> bool:
-    return any(stats.get(name, 0) < before.get(name, 0) for name in ("answered", "sent"))
-
-
-def _subtract(stats: Stats, before: Stats) -> Stats:
-    return {key: max(0, value - before.get(key, 0)) for key, value in stats.items()}
-
-
-def _sum_versions(items: Iterable[Versions]) -> Versions:
-    canary: dict[str | float, int] = defaultdict(int)
-    stable: dict[str | float, int] = defaultdict(int)
-    for item in items:
-        for total, stats in zip((canary, stable), item, strict=True):
-            for key, value in stats.items():
-                total[key] += value
-    return Versions(canary, stable)
-
-
-def _list_values(gate: Gate, state: RolloutState, window: Versions, hour: Stats) -> list[float]:
-    """Return the gate's value, as `gate_checks.build_query` defines it, if it has requests."""
-    if gate.metric == "latency":
-        return _list_latency(window.canary, gate.percentile or DEFAULT_PERCENTILE)
-    if gate.metric == "error-rate":
-        return _list_rate(window.canary, "errors", "abandoned")
-    baselines = (*_list_rate(window.stable, "client_errors"), *_list_rate(hour, "client_errors"))
-    baseline = next(iter(baselines), gate_checks.get_default_baseline(state))
-    return [max(0, rate - baseline) for rate in _list_rate(window.canary, "client_errors")]
-
-
-def _list_rate(stats: Stats, *bad: str) -> list[float]:
-    total = stats.get("answered", 0) + stats.get("abandoned", 0)
-    return [sum(stats.get(name, 0) for name in bad) / total] if total else []
-
-
-def _list_latency(stats: Stats, percentile: float) -> list[float]:
-    """Interpolate within a bucket, as `histogram_quantile` does."""
-    total = stats.get(math.inf, 0) + stats.get("timeouts", 0) + stats.get("abandoned", 0)
-    if not total:
-        return []
-    rank, lower, below = total * percentile / 100, 0.0, 0
-    for upper in sorted(key for key in stats if isinstance(key, float) and key < math.inf):
-        if stats[upper] >= rank:
-            return [(lower + (upper - lower) * (rank - below) / (stats[upper] - below)) / 1000]
-        lower, below = upper, stats[upper]
-    return [UNANSWERED_SECONDS]
-
-
-def _list_samples(gate: Gate, **spans: Stats) -> Iterator[tuple[Mapping[str, str], float]]:
-    """Yield what Prometheus responds to `request_metrics.build_counters`."""
-    bad = {"error-rate": "errors", "client-error-rate": "client_errors", "latency": "timeouts"}
-    for span, stats in spans.items():
-        yield {"span": span, "count": "answered"}, stats.get("answered", 0)
-        yield {"span": span, "count": "bad"}, stats.get(bad[gate.metric or ""], 0)
-        if gate.metric != "client-error-rate":
-            yield {"span": span, "count": "abandoned"}, stats.get("abandoned", 0)
-        for key, value in stats.items():
-            if isinstance(key, float):
-                yield {"span": span, "le": str(key)}, value
+def _describe_gap(gates: Iterable[Gate], recent: Totals, pods: Collection[Stats]) -> str:
+    """Return what a version's series lack for some gates, or "". See `build_gaps` for PromQL."""
+    needs = gate_checks.list_needs(gates)
+    if "codes" in needs and recent.uncoded:
+        return gate_checks.GAPS["codes"]
+    completed = sum(
+        stats.get("answered", 0) - stats.get("errors", 0) - stats.get("active", 0) for stats in pods
+    )
+    if "buckets" in needs and completed > 0 and not any("buckets" in stats for stats in pods):
+        return gate_checks.GAPS["buckets"]
+    return ""

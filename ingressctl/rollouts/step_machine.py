@@ -28,10 +28,12 @@ from ingressctl.api.kserve.rollout_waits import Wait
 from ingressctl.api.kserve.rollouts import Comparison, Progress, RolloutState
 from ingressctl.api.records import replace
 from ingressctl.api.traffic import FULL_PERCENT
-from ingressctl.rollouts import gate_checks
-from ingressctl.rollouts.gate_checks import GateCheck, had_traffic
+from ingressctl.rollouts import gate_checks, hanging_requests
+from ingressctl.rollouts.gate_checks import GateCheck
 
 _ERROR_METRICS, _MOST = ("error-rate", "client-error-rate"), 0.5
+_SECOND_READ = timedelta(seconds=10)
+"""How soon a held canary's gates read again, while they wait for the stable counters to rise."""
 
 
 class Decision(NamedTuple):
@@ -73,9 +75,9 @@ def _start(state: RolloutState, check: GateCheck | None, now: datetime) -> Decis
             return Decision(_roll_back(counted.progress, counted.problem))
         return Decision(counted.progress) if counted.problem else first
     waiting = _wait(state, state.wait, now) if state.wait else Decision(progress)
-    if progress.unreadable and progress.checked_at:
-        due = progress.checked_at + plan.interval
-        if now < due:
+    if progress.checked_at:
+        delay = plan.interval if progress.unreadable else min(plan.interval, _SECOND_READ)
+        if now < (due := progress.checked_at + delay):
             return waiting._replace(due=due)
     return waiting._replace(needs_check=True)
 
@@ -243,7 +245,8 @@ def _apply_check(state: RolloutState, check: GateCheck, end: datetime) -> Progre
     """Count a check. Missing data is expected early in a step, so it counts only after `end`."""
     is_final = check.time >= end
     counted = gate_checks.count_check(state, check, is_final=is_final)
-    progress = replace(counted.progress, checked_at=check.time)
+    progress = hanging_requests.add_to_sample(state, check, counted.progress)
+    progress = replace(progress, checked_at=check.time)
     if counted.is_rejected:
         return _reject(state.plan, progress, counted.problem, check)
     if counted.problem:
@@ -257,24 +260,10 @@ def _apply_check(state: RolloutState, check: GateCheck, end: datetime) -> Progre
 
 
 def _finish_step(state: RolloutState, check: GateCheck) -> Progress:
-    """Advance, unless requests may be hanging that the gates cannot have counted yet.
-
-    Only the first share and the last one wait for that, so that a plan of many steps stays short.
-    """
-    plan, progress = state.plan, state.progress
-    is_intermediate = had_traffic(state) and progress.step < len(plan.steps)
-    if check.is_idle or is_intermediate or not state.request_timeout:
-        return _advance(plan, progress)
-    since = progress.serving_since or check.time
-    seconds = state.request_timeout + progress.suspended_seconds
-    counted_at = since + timedelta(seconds=seconds) + check.delay
-    if check.time >= counted_at:
-        return _advance(plan, progress)
-    message = (
-        f"pausing until {format_timestamp(counted_at)}, so that hanging requests reach the "
-        f"component's timeout of {state.request_timeout:.0f} s and are counted"
-    )
-    return replace(progress, message=message)
+    """Advance, unless requests may be hanging that the gates cannot have counted yet."""
+    if reason := hanging_requests.find_wait(state, check):
+        return replace(state.progress, message=reason)
+    return _advance(state.plan, state.progress)
 
 
 def _advance(plan: Plan, progress: Progress) -> Progress:

@@ -10,17 +10,30 @@ import re
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping
 from functools import cache
-from typing import NamedTuple
+from typing import NamedTuple, TypedDict, cast
 
-from ingressctl.api.formats.request_metrics import Proxy, escape
+from ingressctl.api.formats.request_metrics import CLIENT_LEFT, GRPC_CLIENT_STATUSES, Proxy, escape
 
-Stats = Mapping[str | float, int]
-"""A backend's counters by name, and its cumulative buckets by their bound in milliseconds.
 
-The names are `answered`, `errors`, `client_errors` and `timeouts`. Envoy also has `sent`,
-`retried`, and the gauge `active`. A name that is missing counts as 0.
-"""
+class Stats(TypedDict, total=False):
+    """A backend's counters at one pod. One that is missing counts as 0."""
 
+    answered: int
+    errors: int
+    client_errors: int
+    timeouts: int
+    uncoded: int
+    """The responses whose series lacks the label that would show a failure."""
+    buckets: dict[float, int]
+    """The requests that took at most some milliseconds."""
+    sent: int
+    retried: int
+    active: int
+    """Only Envoy's own series have these three. `active` is a gauge."""
+
+
+MAX_LINES = 10_000
+"""This bounds the time for which parsing blocks the event loop, to about 50 ms."""
 PATH = "/stats/prometheus"
 PORTS: Mapping[Proxy, int] = {"istio": 15090, "kourier": 9000, "built-in": 8081}
 
@@ -33,13 +46,18 @@ _ENVOY_COUNTERS = {
     "timeout": "timeouts",
     "per_try_timeout": "timeouts",
 }
-_ERRORS_BY_CLASS = {"5": "errors", "0": "errors", "4": "client_errors"}
+_OUTCOMES = {"0": "errors", "1": "", "2": "", "3": "", "4": "client_errors", "5": "errors"}
+"""The counter for the first digit of a response code, or "" for a success."""
 _SAMPLE = re.compile(r"([\w:]+)(\{.*\})? +(\S+)(?: +\d+)?")
 _LABEL = re.compile(
     r"[{,](le|reporter|destination_service|response_code|response_flags|envoy_cluster_name"
-    r'|envoy_response_code_class)="([^"]*)"'
+    r'|envoy_response_code_class|request_protocol|grpc_response_status)="([^"]*)"'
 )
 _ISTIO_HOST = re.compile(r"([^.]+)\.([^.]+)\.svc\.")
+
+
+class TooLargeError(ValueError):
+    """The response has more series than the controller reads."""
 
 
 class Gateway(NamedTuple):
@@ -48,6 +66,8 @@ class Gateway(NamedTuple):
     proxy: Proxy
     namespace: str
     name: str
+    is_required: bool = False
+    """Whether the gateway is known to exist, so that it is unread if this Service does not."""
 
     def __str__(self) -> str:
         return f"{self.namespace}/{self.name}"
@@ -70,9 +90,13 @@ def build_filter(proxy: Proxy, backends: Iterable[str], *, has_durations: bool) 
 
 def parse(text: str) -> dict[str, Stats]:
     """Return each backend's counters, by ``NAMESPACE/NAME`` or else by host. Raises ValueError."""
-    backends: dict[str, dict[str | float, int]] = defaultdict(lambda: defaultdict(int))
+    lines = text.split("\n", MAX_LINES)
+    if len(lines) > MAX_LINES:
+        raise TooLargeError(f"the response exceeds {MAX_LINES:,} lines")
+    counters: dict[str, dict[str, int]] = defaultdict(lambda: defaultdict(int))
+    buckets: dict[str, dict[float, int]] = defaultdict(lambda: defaultdict(int))
     find_labels = cache(_LABEL.findall)
-    for line in text.splitlines():
+    for line in lines:
         if not line or line.startswith("#"):
             continue
         sample = _SAMPLE.fullmatch(line)
@@ -83,8 +107,14 @@ def parse(text: str) -> dict[str, Stats]:
         metric, labels = sample[1], dict(find_labels(shared) + _LABEL.findall(separator + rest))
         list_keys = _list_istio_keys if metric.startswith("istio_") else _list_envoy_keys
         for backend, key in list_keys(metric, labels):
-            backends[backend][key] += _parse_count(sample[3])
-    return {backend: dict(stats) for backend, stats in backends.items()}
+            if isinstance(key, str):
+                counters[backend][key] += _parse_count(sample[3])
+            else:
+                buckets[backend][key] += _parse_count(sample[3])
+    backends = {backend: cast(Stats, dict(counts)) for backend, counts in counters.items()}
+    for backend, counts in buckets.items():
+        backends.setdefault(backend, {})["buckets"] = dict(counts)
+    return backends
 
 
 def _parse_count(text: str) -> int:
@@ -95,6 +125,7 @@ def _parse_count(text: str) -> int:
 
 
 def _list_istio_keys(metric: str, labels: Mapping[str, str]) -> Iterator[tuple[str, str | float]]:
+    """Yield the backend with each counter's name, or bucket's bound, that a line adds to."""
     if labels.get("reporter") != "source":
         return
     host = labels.get("destination_service", "")
@@ -102,7 +133,7 @@ def _list_istio_keys(metric: str, labels: Mapping[str, str]) -> Iterator[tuple[s
     backend = f"{service[2]}/{service[1]}" if service else host.replace("/", "")
     is_timeout = "UT" in labels.get("response_flags", "")
     if metric == _ISTIO_REQUESTS:
-        yield from _list_response_keys(backend, labels.get("response_code", ""))
+        yield from _list_response_keys(backend, _classify_istio(labels))
         if is_timeout:
             yield backend, "timeouts"
     elif metric == f"{_ISTIO_DURATIONS}_bucket" and not is_timeout:
@@ -115,14 +146,29 @@ def _list_envoy_keys(metric: str, labels: Mapping[str, str]) -> Iterator[tuple[s
         return
     suffix = metric.removeprefix(_ENVOY_PREFIX)
     if suffix == "xx":
-        yield from _list_response_keys(backend, labels.get("envoy_response_code_class", ""))
+        yield from _list_response_keys(backend, _classify(labels.get("envoy_response_code_class")))
     elif suffix == "time_bucket":
         yield backend, float(labels.get("le", ""))
     elif suffix in _ENVOY_COUNTERS:
         yield backend, _ENVOY_COUNTERS[suffix]
 
 
-def _list_response_keys(backend: str, code: str) -> Iterator[tuple[str, str]]:
+def _list_response_keys(backend: str, outcome: str) -> Iterator[tuple[str, str]]:
     yield backend, "answered"
-    if errors := _ERRORS_BY_CLASS.get(code[:1]):
-        yield backend, errors
+    if outcome:
+        yield backend, outcome
+
+
+def _classify(code: str | None) -> str:
+    return _OUTCOMES.get((code or "")[:1], "uncoded")
+
+
+def _classify_istio(labels: Mapping[str, str]) -> str:
+    """A gRPC call fails with the code 200 and a status of its own."""
+    code, status = labels.get("response_code", ""), labels.get("grpc_response_status", "")
+    has_left = any(flag in labels.get("response_flags", "") for flag in CLIENT_LEFT)
+    if not code.startswith("2") or has_left or status == "0":
+        return _classify(code)
+    if not status:
+        return "uncoded" if labels.get("request_protocol") == "grpc" else ""
+    return "client_errors" if status in GRPC_CLIENT_STATUSES else "errors"

@@ -9,7 +9,7 @@ import json
 import math
 import re
 from collections import defaultdict
-from collections.abc import Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from typing import Literal, NamedTuple
 
 import msgspec
@@ -18,8 +18,15 @@ from ingressctl.api.records import replace
 
 _REGEX_SYNTAX = re.compile(r"[\\.+*?()|\[\]{}^$]")
 Part = Literal["requests", "errors", "client_errors", "durations"]
+Gap = Literal["codes", "buckets"]
+"""What a backend's series can lack: the response codes, or the histogram of durations."""
 Proxy = Literal["istio", "kourier", "built-in"]
 """The gateways whose pods the controller can read without Prometheus."""
+
+GRPC_CLIENT_STATUSES = ("1", "3", "5", "6", "7", "8", "9", "10", "11", "16")
+"""The gRPC statuses that correspond to a 4xx response. Any other one but 0 is an error."""
+CLIENT_LEFT = ("DC", "DR")
+"""The response flags of a stream that its client ended. Istio gives it the gRPC status 2."""
 
 BASELINE_SECONDS = 3600
 """The window for the stable version's metrics if it currently gets no requests."""
@@ -65,6 +72,11 @@ class Series(msgspec.Struct, frozen=True):
     durations: str
     attempts: Attempts | None = None
     client_errors: str = ""
+    grpc_errors: str = ""
+    grpc_client_errors: str = ""
+    """The responses that are a success in HTTP but not in gRPC, if the gateway shows that."""
+    uncoded: tuple[str, ...] = ()
+    """The responses whose series lacks the label that would show a failure."""
     timeouts: tuple[str, ...] = ()
     """The requests that the route's timeout ended, which `durations` leaves out."""
     counts_mirrors: bool = False
@@ -76,6 +88,11 @@ class Series(msgspec.Struct, frozen=True):
     proxy: Proxy | None = None
     backend: str = ""
     """The gateway whose pods have these series, and their backend as ``NAMESPACE/NAME``."""
+
+    def select(self, part: Part) -> list[str]:
+        """Return the selectors of one part, which have no series in common."""
+        grpc = {"errors": self.grpc_errors, "client_errors": self.grpc_client_errors}
+        return [getattr(self, part), *filter(None, [grpc.get(part)])]
 
 
 def escape(text: str) -> str:
@@ -92,6 +109,7 @@ def select_envoy_clusters(pattern: str, infix: str = "") -> Series:
         f"{prefix}_time_bucket{{{name}}}",
         Attempts(*(f"{prefix}_{suffix}{{{name}}}" for suffix in ("total", "retry", "active"))),
         client_errors=f'{prefix}_xx{{{name},envoy_response_code_class="4"}}',
+        uncoded=(f'{prefix}_xx{{{name},envoy_response_code_class=""}}',),
         timeouts=(f"{prefix}_timeout{{{name}}}", f"{prefix}_per_try_timeout{{{name}}}"),
         counts_mirrors=True,
         bounds=_ENVOY_BOUNDS,
@@ -133,11 +151,19 @@ def select_istio_service(namespace: str, name: str) -> Series:
     """
     host = json.dumps(escape(f"{name}.{namespace}.svc.") + ".*")
     labels = f'reporter=~"source|waypoint",destination_service=~{host}'
+    succeeded = f'{labels},response_code=~"2..",response_flags!~".*({"|".join(CLIENT_LEFT)}).*"'
+    refusals = "|".join(GRPC_CLIENT_STATUSES)
     return Series(
         f"istio_requests_total{{{labels}}}",
         f'istio_requests_total{{{labels},response_code=~"5..|0"}}',
         f'istio_request_duration_milliseconds_bucket{{{labels},response_flags!~".*UT.*"}}',
         client_errors=f'istio_requests_total{{{labels},response_code=~"4.."}}',
+        grpc_errors=f'istio_requests_total{{{succeeded},grpc_response_status!~"|0|{refusals}"}}',
+        grpc_client_errors=f'istio_requests_total{{{succeeded},grpc_response_status=~"{refusals}"}}',
+        uncoded=(
+            f'istio_requests_total{{{labels},response_code!~"[0-5].*"}}',
+            f'istio_requests_total{{{succeeded},request_protocol="grpc",grpc_response_status=""}}',
+        ),
         timeouts=(f'istio_requests_total{{{labels},response_flags=~".*UT.*"}}',),
         bounds=_ENVOY_BOUNDS,
         proxy="istio",
@@ -151,7 +177,7 @@ def build_count(series: Sequence[Series], seconds: float) -> str:
 
 
 def build_error_rate(series: Sequence[Series], seconds: float) -> str:
-    """Return a query for the fraction of requests that got a 5xx response, or none.
+    """Return a query for the fraction of requests that got a 5xx response, a gRPC error or none.
 
     The series of 5xx responses starts with the first one.
     """
@@ -197,6 +223,33 @@ def build_scrape_tests(series: Sequence[Series]) -> list[str]:
     return [f"count({current})", f"count(up == 1 and on (job, namespace) ({earlier}))"]
 
 
+def build_rise(series: Sequence[Series], seconds: float) -> str:
+    """Return a query that has a result if a response came between two scrapes of a period."""
+    ranges = [f"{item.requests}[{max(1, math.floor(seconds))}s]" for item in series]
+    rises = [f"last_over_time({item}) - min_over_time({item})" for item in ranges]
+    return f"sum({_join(rises)}) > 0"
+
+
+def build_gaps(series: Sequence[Series], seconds: float, needed: Collection[Gap]) -> str:
+    """Return a query whose results have the label `gap`, with what the series lack, or "target".
+
+    That is for a pod that had the series within the last hour, and whose scrape now fails.
+    """
+    window = max(1, math.floor(seconds))
+    earlier = _join([f"last_over_time({item.requests}[{BASELINE_SECONDS}s])" for item in series])
+    gaps = [_add_label(f"up == 0 and on (job, instance) ({earlier})", "gap", "target")]
+    for item in series:
+        for counter in item.uncoded if "codes" in needed else ():
+            rise = _build_increase(counter, item, window, is_exact=True)
+            gaps.append(_add_label(f"sum({rise}) > 0", "gap", "codes"))
+        if "buckets" in needed:
+            others = [item.errors, *([item.attempts.active] if item.attempts else [])]
+            rest = "".join(f" - (sum({other}) or vector(0))" for other in others)
+            unmeasured = f"sum({item.requests}){rest} > 0 unless on () {item.durations}"
+            gaps.append(_add_label(unmeasured, "gap", "buckets"))
+    return " or ".join(gaps)
+
+
 def build_latency(series: Sequence[Series], seconds: float, percentile: float) -> str:
     """Return a query for a percentile of the response time, in seconds."""
     buckets = _build_terms(series, "durations", seconds)
@@ -209,7 +262,8 @@ def build_counters(series: Sequence[Series], part: Part, spans: Mapping[str, flo
 
     The label `span` is such a name, or "ever". The label `count` is "answered", "bad" or
     "abandoned". For `durations`, "answered" has the buckets, and "bad" the timeouts.
-    The count "age" is the number of seconds since the least recently scraped pod was scraped.
+    The count "age" is the number of seconds since the least recently scraped pod was scraped,
+    and "active" is Envoy's number of requests in progress.
     """
     windows = {span: max(1, math.floor(seconds)) for span, seconds in spans.items()}
     terms: dict[tuple[str, str], list[str]] = defaultdict(list)
@@ -222,6 +276,7 @@ def build_counters(series: Sequence[Series], part: Part, spans: Mapping[str, flo
             others = (selector.requests, attempts.retried, attempts.active)
             rest = "".join(f" - (sum({_build_latest(item)}) or vector(0))" for item in others)
             terms["ever", "abandoned"].append(f"sum({_build_latest(attempts.sent)}){rest}")
+            terms["ever", "active"].append(_build_latest(attempts.active))
             for span, window in windows.items():
                 abandoned = _build_abandoned(attempts, selector.requests, window)
                 terms[span, "abandoned"].append(abandoned)
@@ -236,7 +291,7 @@ def build_counters(series: Sequence[Series], part: Part, spans: Mapping[str, flo
 def _list_counters(series: Series, part: Part) -> list[tuple[str, str]]:
     if part == "durations":
         return [("answered", series.durations), *(("bad", item) for item in series.timeouts)]
-    return [("answered", series.requests), ("bad", getattr(series, part))]
+    return [("answered", series.requests), *(("bad", item) for item in series.select(part))]
 
 
 def _build_latest(counter: str) -> str:
@@ -246,9 +301,9 @@ def _build_latest(counter: str) -> str:
 def _build_terms(series: Sequence[Series], part: Part, seconds: float) -> str:
     """Return the increase of each series, and the unanswered requests that they leave out."""
     window = max(1, math.floor(seconds))
-    terms = []
+    terms: list[str] = []
     for selector in series:
-        terms.append(_build_increase(getattr(selector, part), selector, window))
+        terms += (_build_increase(counter, selector, window) for counter in selector.select(part))
         if part == "durations":
             terms += _list_unmeasured_buckets(selector, window)
         elif selector.attempts and part != "client_errors":
@@ -305,11 +360,14 @@ def _build_abandoned(attempts: Attempts, responses: str, window: int) -> str:
     it lasts and whoever ends it. The terms are exact differences between two scrapes, because
     `increase` extrapolates each series differently, and the remainder would look like errors.
 
+    The requests that were already waiting when the window began are answered but not sent in it.
+    They are taken to be as many as were unanswered then, but at most the fewest in progress since.
+
     Envoy reads its counters before its gauges. A request that is answered between the two is
     neither answered nor in progress in that scrape, and counts until the next one.
     """
-    sent = f"{attempts.sent}[{window}s]"
-    terms = [f"sum(last_over_time({sent}) - min_over_time({sent}))"]
+    sent, active = (f"{selector}[{window}s]" for selector in (attempts.sent, attempts.active))
+    first, last = f"sum(min_over_time({sent}))", f"sum(last_over_time({sent}))"
     for selector in (responses, attempts.retried):
         counter = f"{selector}[{window}s]"
         # A counter appears with its first event. If it has fewer samples, it started at 0.
@@ -317,7 +375,7 @@ def _build_abandoned(attempts: Attempts, responses: str, window: int) -> str:
             f"count_over_time({counter}) == ignoring (envoy_response_code_class) group_left ()"
             f" count_over_time({sent})"
         )
-        terms.append(f"- (sum(last_over_time({counter})) or vector(0))")
-        terms.append(f"+ (sum(min_over_time({counter}) and ({is_complete})) or vector(0))")
-    terms.append(f"- (sum(last_over_time({attempts.active}[{window}s])) or vector(0))")
-    return f"clamp_min({' '.join(terms)}, 0)"
+        last += f" - (sum(last_over_time({counter})) or vector(0))"
+        first += f" - (sum(min_over_time({counter}) and ({is_complete})) or vector(0))"
+    earlier = f"clamp_min({first} - (sum(min_over_time({active})) or vector(0)), 0)"
+    return f"clamp_min({last} - (sum(last_over_time({active})) or vector(0)) - {earlier}, 0)"

@@ -1,4 +1,4 @@
-"""The evidence that a rollout's gate keeps between checks, from the first one over its limit."""
+"""The evidence that a rollout's gates keep between checks."""
 
 from __future__ import annotations
 
@@ -30,6 +30,33 @@ class Counters(msgspec.Struct, frozen=True, array_like=True):
     abandoned: int = 0
 
 
+class Backlog(msgspec.Struct, frozen=True, array_like=True):
+    """Envoy's requests without a response. Only the change between two checks has a meaning."""
+
+    unanswered: int = 0
+    """Those that were abandoned or still wait."""
+    unaccounted: int = 0
+    """That number minus the requests in progress, which include the open streams."""
+
+    def __add__(self, other: Backlog) -> Backlog:
+        return Backlog(self.unanswered + other.unanswered, self.unaccounted + other.unaccounted)
+
+    def __sub__(self, other: Backlog) -> Backlog:
+        return Backlog(self.unanswered - other.unanswered, self.unaccounted - other.unaccounted)
+
+
+class Sample(msgspec.Struct, frozen=True, omit_defaults=True, rename="camel"):
+    """The traffic of one step, whose first requests must have ended before the step passes."""
+
+    since: Annotated[datetime, msgspec.Meta(tz=True)] | None = None
+    """The last check before that traffic began, or None if it began with the step."""
+    requests: int = 0
+    backlog: Backlog | None = None
+    """The backlog once the slowest requests have had time to end."""
+    backlog_at: int = 0
+    """The value that `requests` had then."""
+
+
 class VersionTally(msgspec.Struct, frozen=True, omit_defaults=True):
     """The requests to the canary, or to the stable version."""
 
@@ -42,7 +69,7 @@ class VersionTally(msgspec.Struct, frozen=True, omit_defaults=True):
 
 
 class Tally(msgspec.Struct, frozen=True, omit_defaults=True, rename="camel"):
-    """The failed checks of one gate, and for a built-in gate the requests behind them."""
+    """A gate's failed checks and the requests behind them, from the first check over its limit."""
 
     failures: int = 0
     failed_at: Annotated[datetime, msgspec.Meta(tz=True)] | None = None

@@ -12,7 +12,7 @@ from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.formats.proxy_stats import Gateway
 from ingressctl.api.formats.request_metrics import Series
 from ingressctl.api.kserve import rollout_plans
-from ingressctl.api.kserve.gate_tallies import Counters, Tally
+from ingressctl.api.kserve.gate_tallies import Counters, Sample, Tally
 from ingressctl.api.kserve.rollout_plans import Compare, Plan, PlanError
 from ingressctl.api.kserve.rollout_sizes import Size, Time
 from ingressctl.api.kserve.rollout_waits import STABLE_DOWN, STABLE_LOST, Reason, Wait
@@ -130,6 +130,7 @@ class Progress(msgspec.Struct, frozen=True, omit_defaults=True, rename="camel"):
     """The canary's requests that the built-in gates have seen in all steps."""
     counters: Counters | None = None
     """The canary's counters at this step's latest check, from which `requests` continues."""
+    sample: Sample | None = None
     latency_bounds: Mapping[str, float] = {}
     """The seconds against which a latency gate is checked, if its `max` is no bucket's bound."""
     unreadable: str = ""
@@ -364,6 +365,9 @@ class RolloutState(msgspec.Struct, frozen=True):
     stable_series: tuple[Series, ...] = ()
     gateways: tuple[Gateway, ...] = ()
     """Where to read those series, if the controller has no Prometheus."""
+    probed_until: datetime | None = None
+    """When Knative's network layer last probed the routes, which the gateway counts as requests.
+    It lies in the future while the probes go on."""
     request_timeout: float = 0
     """The seconds after which a hanging request fails, and the built-in gates can count it."""
     comparison_job: ComparisonJob | None = None
@@ -394,6 +398,10 @@ class RolloutState(msgspec.Struct, frozen=True):
     def may_start(self) -> bool:
         """Whether a held canary can take its first step."""
         return self.is_updated and not self.is_blocked
+
+    def is_probed_after(self, time: datetime) -> bool:
+        """Return whether the requests that the gateway has counted since then may be probes."""
+        return self.probed_until is not None and time < self.probed_until
 
     def block(self, wait: Wait) -> RolloutState:
         """Return the state with a wait that also keeps a held canary from its first step."""

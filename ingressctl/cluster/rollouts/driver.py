@@ -158,7 +158,7 @@ class RolloutDriver(PerOwnerTask[_PendingCheck | _PendingComparison | _PendingWa
         self, ref: Ref, state: RolloutState, check: GateCheck | None, now: datetime
     ) -> Decision:
         decision = step_machine.decide(state, check, now)
-        if state.progress.held or not decision.progress.is_open:
+        if not decision.progress.is_open:
             self._gates.forget(ref)
         is_due = decision.needs_check or self._gates.needs_baseline(ref, state)
         if is_due and ref not in self._owners:

@@ -3,9 +3,12 @@
 from __future__ import annotations
 
 import asyncio
+from collections.abc import Sequence
 from datetime import datetime
 
 from ingressctl.api.formats import request_metrics
+from ingressctl.api.formats.request_metrics import Series
+from ingressctl.api.kserve.rollout_plans import DEFAULT_WINDOW, Gate
 from ingressctl.api.kserve.rollouts import RolloutState
 from ingressctl.api.refs import Ref
 from ingressctl.cluster.client.rest import RestClient
@@ -14,7 +17,7 @@ from ingressctl.cluster.rollouts import prometheus
 from ingressctl.cluster.rollouts.gateway_scraper import GatewayScraper
 from ingressctl.rollouts import gate_checks
 from ingressctl.rollouts.gate_checks import GateCheck, GateResult
-from ingressctl.rollouts.gateway_counts import RequestLog
+from ingressctl.rollouts.gateway_counts import FirstRead, RequestLog
 
 QUERY_TIMEOUT_SECONDS = 10.0
 MAX_CONCURRENT_QUERIES, MAX_QUERIES_PER_NAMESPACE = 32, 8
@@ -33,7 +36,7 @@ class GateReader:
         self._url, self._credentials = url, credentials
         self._slots = NestedLimiter(MAX_CONCURRENT_QUERIES, MAX_QUERIES_PER_NAMESPACE)
         self._scraper = GatewayScraper(client, self._slots) if client else None
-        self._logs: dict[Ref, RequestLog] = {}
+        self._logs: dict[Ref, FirstRead | RequestLog] = {}
 
     def forget(self, ref: Ref) -> None:
         """Drop a rollout's readings."""
@@ -48,7 +51,8 @@ class GateReader:
         progress = state.progress
         if not (self._scraper and state.gateways and progress.is_open) or progress.held:
             return False
-        return self._logs.get(ref, RequestLog()).needs_baseline(state)
+        log = self._logs.get(ref)
+        return (log if isinstance(log, RequestLog) else RequestLog()).needs_baseline(state)
 
     async def check(self, ref: Ref, state: RolloutState, now: datetime) -> GateCheck | None:
         """Return the results of the gates, or None after the reading of a baseline.
@@ -69,15 +73,13 @@ class GateReader:
         self, scraper: GatewayScraper, ref: Ref, state: RolloutState, now: datetime
     ) -> GateCheck | None:
         scrape = await scraper.scrape(ref.namespace, state)
+        log = self._logs.get(ref)
         if state.progress.held:
-            if scrape.problem:
-                return GateCheck(now, (GateResult("inconclusive", scrape.problem),))
-            is_seen = any(pod.stable.get("answered") for pod in scrape.pods.values())
-            advice = (
-                "if its callers bypass the gateway, as those with sidecars do, set prometheusUrl"
-            )
-            return GateCheck(now, (gate_checks.evaluate_stable(state, advice, is_seen=is_seen),))
-        log = self._logs.setdefault(ref, RequestLog())
+            if not isinstance(log, FirstRead):
+                log = self._logs[ref] = FirstRead()
+            return GateCheck(now, (log.check(state, scrape, now),))
+        if not isinstance(log, RequestLog):
+            log = self._logs[ref] = RequestLog()
         if log.needs_baseline(state):
             log.set_baseline(state, scrape, now)
             return None
@@ -87,16 +89,38 @@ class GateReader:
         self, namespace: str, state: RolloutState, now: datetime
     ) -> GateResult:
         """A user's query need not have data yet, but Prometheus must accept it."""
+        stable, watched, has_risen = state.stable_series, None, False
         try:
             for gate in state.plan.gates:
                 query = gate_checks.build_query(gate, state, now) if gate.query else "vector(1)"
                 await self._query(namespace, query)
-            is_seen = await self._is_scraped(namespace, state)
+            if stable and await self._is_scraped(namespace, state):
+                watched = gate_checks.get_time_without_probes(state, now)
+                query = request_metrics.build_rise(stable, watched.total_seconds())
+                has_risen = bool(await self._query(namespace, query))
+                seconds = min(watched, DEFAULT_WINDOW).total_seconds()
+                if gap := await self._find_gap(namespace, stable, seconds, state.plan.gates):
+                    return gap
         except prometheus.PrometheusError as error:
             problem = f"{str(error)[:MAX_ERROR_LENGTH]}; check prometheusUrl and the plan's gates"
             return GateResult("inconclusive", problem)
-        advice = "if it has traffic, make Prometheus scrape the gateway"
-        return gate_checks.evaluate_stable(state, advice, is_seen=is_seen)
+        advice = "if it has traffic, make Prometheus scrape the gateway and the callers' sidecars"
+        return gate_checks.evaluate_stable(state, advice, watched, has_risen=has_risen)
+
+    async def _find_gap(
+        self, namespace: str, series: Sequence[Series], seconds: float, gates: Sequence[Gate]
+    ) -> GateResult | None:
+        """Return why Prometheus shows only part of what the gates need, if it does."""
+        query = request_metrics.build_gaps(series, seconds, gate_checks.list_needs(gates))
+        found = {labels.get("gap"): labels for labels, _ in await self._query(namespace, query)}
+        for gap, problem in gate_checks.GAPS.items():
+            if gap in found:
+                return GateResult("inconclusive", problem)
+        if labels := found.get("target"):
+            pod = labels.get("pod") or labels.get("instance")
+            problem = f"Prometheus fails to scrape {pod}, which has had requests; check its targets"
+            return GateResult("unproven", problem)
+        return None
 
     async def _is_scraped(self, namespace: str, state: RolloutState) -> bool:
         for query in request_metrics.build_scrape_tests((*state.series, *state.stable_series)):
@@ -127,9 +151,14 @@ class GateReader:
                 return GateResult("inconclusive", f"gate {gate.title}: {problem}")
             queries = gate_checks.build_evidence_queries(index, result, state, now)
             counters = [await self._query(namespace, expression) for expression in queries]
+            result = gate_checks.add_evidence(gate, result, state, *counters)
+            if gate.metric:
+                seconds = gate_checks.get_window(gate, state, now)
+                if gap := await self._find_gap(namespace, state.series, seconds, [gate]):
+                    return gate_checks.withhold_pass(gate, result, gap)
         except prometheus.PrometheusError as error:
             return GateResult("inconclusive", f"gate {gate.title}: {error}"[:MAX_ERROR_LENGTH])
-        return gate_checks.add_evidence(gate, result, state, *counters)
+        return result
 
     async def _query(self, namespace: str, expression: str) -> list[prometheus.Sample]:
         if not self._url:

@@ -5,7 +5,7 @@ import asyncio
 import pytest
 
 from ingressctl.api.refs import Ref
-from ingressctl.cluster.fairness import NestedLimiter
+from ingressctl.cluster.fairness import NestedLimiter, Pacer
 from ingressctl.cluster.rollouts import prometheus
 from ingressctl.cluster.rollouts.gate_reader import GateReader
 from ingressctl.cluster.workqueue import Priority, WorkQueue
@@ -69,3 +69,17 @@ async def test_a_namespace_cannot_take_every_slot():
     release.set()
     await asyncio.gather(*tasks)
     assert running[4] == "c"
+
+
+@pytest.mark.virtual_clock
+async def test_a_namespace_beyond_its_burst_is_paced_and_delays_no_other():
+    pacer, loop = Pacer(per_second=4, burst=8), asyncio.get_running_loop()
+    start = loop.time()
+
+    async def get_delay(namespace):
+        await pacer.wait(namespace)
+        return loop.time() - start
+
+    *busy, quiet = await asyncio.gather(*map(get_delay, ["busy"] * 48 + ["quiet"]))
+    assert (sorted(busy)[7], quiet) == pytest.approx((0, 0), abs=0.01)
+    assert max(busy) == pytest.approx(10, abs=0.25)

@@ -69,7 +69,7 @@ def test_the_first_and_last_share_wait_until_a_hanging_request_is_counted():
     def fail_from(start):
         return lambda second: "failed" if second >= start else "passed"
 
-    assert simulate(plan, timeout=60) == ("Succeeded", {10: 0, 50: 120, 100: 151})
+    assert simulate(plan, timeout=60) == ("Succeeded", {10: 0, 50: 180, 100: 211})
     assert simulate(plan, fail_from(100), timeout=60) == ("RolledBack", {10: 0, 0: 180})
     assert simulate(plan, fail_from(250), timeout=60)[0] == "RolledBack"
     assert simulate(plan, timeout=60, idle=range(600))[1] == {10: 0, 50: 30, 100: 61}
@@ -79,7 +79,7 @@ def test_an_outage_does_not_use_up_the_wait_for_hanging_requests():
     plan = "steps: [{weight: 10}, {weight: 100}]\ngates: [{metric: latency, max: 1s}]"
     evicted = Wait(Reason.UNAVAILABLE, "pods")
     _, weights = simulate(plan, timeout=60, unready=range(5, 205), wait=evicted)
-    assert weights[100] == 200 + 60 + 60
+    assert weights[100] == 200 + 60 + 60 + 60
 
 
 def test_ready_timeout():

@@ -17,9 +17,15 @@ from ingressctl.sources.kserve.checks.context import KServeContext
 from ingressctl.sources.kserve.rollouts import target
 
 if TYPE_CHECKING:
-    from ingressctl.sources.kserve.checks import canary_sizes, rollout_edits, rollout_results
+    from ingressctl.sources.kserve.checks import (
+        canary_sizes,
+        grpc_gates,
+        rollout_edits,
+        rollout_results,
+    )
 else:
     canary_sizes = DeferredModule("ingressctl.sources.kserve.checks.canary_sizes")
+    grpc_gates = DeferredModule("ingressctl.sources.kserve.checks.grpc_gates")
     rollout_edits = DeferredModule("ingressctl.sources.kserve.checks.rollout_edits")
     rollout_results = DeferredModule("ingressctl.sources.kserve.checks.rollout_results")
 
@@ -39,6 +45,7 @@ def check(context: KServeContext) -> Iterator[Finding]:
             yield from rollout_edits.check(_apply_defaults(obj, context), old, context.reader)
         yield from _check_stored_plan(service, context)
         yield from rollout_edits.check_surroundings(obj, context.reader, previous)
+        yield from grpc_gates.check(service, context)
         yield from canary_sizes.check_surge(obj, context.reader)
         yield from canary_sizes.check_wait(obj, context.simulation.now)
         step = context.steps.get(service.ref)

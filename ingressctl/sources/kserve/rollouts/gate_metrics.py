@@ -4,32 +4,38 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator
+from datetime import UTC, datetime
 
 from ingressctl.api.formats import durations
 from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.formats.request_metrics import Series
+from ingressctl.api.formats.timestamps import parse_timestamp
+from ingressctl.api.knative import ingresses
 from ingressctl.api.kserve import rollouts
-from ingressctl.api.kserve.rollout_plans import MAX_DURATION, Gate, Plan
+from ingressctl.api.kserve.rollout_plans import MAX_DURATION, Duration, Gate, Plan
 from ingressctl.api.kserve.rollout_waits import Reason, Wait
 from ingressctl.api.kserve.rollouts import PLAN_PATH, Progress, RolloutState
 from ingressctl.api.records import replace
-from ingressctl.api.refs import Ref
+from ingressctl.api.refs import Raw, Ref
 from ingressctl.core import backend_metrics, queue_proxy_series
 from ingressctl.core.backend_metrics import Measurement
 from ingressctl.core.kinds import KNATIVE_REVISION, KNATIVE_SERVICE
 from ingressctl.core.model import Rule, Service
 from ingressctl.core.results.outcome import Finding, Outcome
 from ingressctl.core.snapshot import Reader
+from ingressctl.core.status import conditions
 from ingressctl.extensions import backend_series
 from ingressctl.extensions.second_hop import envoy_hop
 from ingressctl.finding_codes import codes
-from ingressctl.rollouts import gate_checks
+from ingressctl.rollouts.request_totals import find_bound
 from ingressctl.sources.kserve.common import deployment_modes
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
 from ingressctl.sources.kserve.inferenceservice.status import restored_revisions
 from ingressctl.sources.kserve.inferenceservice.workloads.grace_periods import DEFAULT_TIMEOUT
 from ingressctl.sources.kserve.rollouts import gateway_services
 
+MIN_READ_INTERVAL = Duration(seconds=10)
+"""The shortest time between two checks that read the gateway's pods, which all tenants share."""
 _DEFAULT_CLIENT_ERRORS = 0.5
 _KNATIVE_TIMEOUT = 300
 """Knative's default `timeoutSeconds`."""
@@ -121,6 +127,12 @@ def check(scope: ServiceScope, plan: Plan, component: str) -> tuple[tuple[Findin
     return (*findings, *_check_bounds(scope, plan, found.series)), obstacle
 
 
+def hides_grpc_errors(scope: ServiceScope, plan: Plan) -> bool:
+    """Return whether the plan's gates read series that count a failed gRPC call as a success."""
+    found = _locate(scope, plan, plan.component, _get_stable(scope, plan.component))
+    return any(not series.grpc_errors for series in found.series)
+
+
 def hold(plan: Plan, progress: Progress, obstacle: str) -> Progress:
     """Give no share to a model that the gates cannot judge."""
     if obstacle and plan.gates and progress.phase == "Progressing" and not progress.is_accepted:
@@ -167,11 +179,9 @@ def add_series(
     else:
         timeout = _find_revision_timeout(scope, component, backend)
     return replace(
-        state,
-        plan=_add_default_gate(state.plan),
+        _add_source(scope, replace(state, plan=_add_default_gate(state.plan)), series),
         series=series,
         stable_series=_locate(scope, state.plan, component, state.names["stable"]).series,
-        gateways=gateway_services.list_gateways(scope, series),
         request_timeout=min(timeout, MAX_DURATION.total_seconds()),
         wait=state.wait or (None if series else _UNCOUNTED),
     )
@@ -190,8 +200,31 @@ def _add_stable_series(scope: ServiceScope, state: RolloutState) -> RolloutState
     if not plan.has_built_in_gates:
         return state
     series = _locate(scope, plan, progress.canary, stable).series
-    gateways = gateway_services.list_gateways(scope, series)
-    return replace(state, stable_series=series, gateways=gateways)
+    state = replace(state, plan=_add_default_gate(plan), stable_series=series)
+    return _add_source(scope, state, series)
+
+
+def _add_source(
+    scope: ServiceScope, state: RolloutState, series: tuple[Series, ...]
+) -> RolloutState:
+    """Return the state with the gateways whose pods are read, and the time of Knative's probes."""
+    ingress, plan = None, state.plan
+    if not scope.is_standard:
+        name = scope.service.object_name(state.progress.canary)
+        ingress = scope.reader.get(scope.build_ref(ingresses.KIND, name))
+    gateways = gateway_services.list_gateways(scope, series, ingress)
+    if gateways:
+        plan = replace(plan, interval=max(plan.interval, MIN_READ_INTERVAL))
+    probed_until = _find_end_of_probes(ingress) if ingress else None
+    return replace(state, plan=plan, gateways=gateways, probed_until=probed_until)
+
+
+def _find_end_of_probes(ingress: Raw) -> datetime | None:
+    """After each change of a KIngress, the network layer probes its backends until it is Ready."""
+    if not ingresses.is_ready(ingress):
+        return datetime.max.replace(tzinfo=UTC)
+    ready = conditions.get_condition(get_mapping(ingress, "status"), "Ready")
+    return parse_timestamp(ready.get("lastTransitionTime"))
 
 
 def _add_default_gate(plan: Plan) -> Plan:
@@ -260,7 +293,7 @@ def _check_gates(
 def _check_bounds(scope: ServiceScope, plan: Plan, series: tuple[Series, ...]) -> Iterator[Finding]:
     bounds = series[0].bounds if series else ()
     for gate in plan.gates:
-        if gate.metric != "latency" or (bound := gate_checks.find_bound(gate, bounds)) == gate.max:
+        if gate.metric != "latency" or (bound := find_bound(gate, bounds)) == gate.max:
             continue
         lower = [item for item in bounds if item < gate.max][-1:]
         yield Finding.of(

@@ -1,7 +1,7 @@
 """Name the gateways whose pods a controller without Prometheus reads.
 
-Only the installation's settings and ConfigMaps name them, so a tenant cannot choose an address.
-A Service that does not exist is skipped later, so each list has all of the usual ones.
+Only the installation's settings, its ConfigMaps and the network layer's status name them. No
+namespace is guessed, because its owner would supply the counters of every tenant.
 """
 
 from __future__ import annotations
@@ -9,52 +9,146 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 
 from ingressctl.api import dns
+from ingressctl.api.formats.mappings import get_mapping, get_text, list_items
 from ingressctl.api.formats.proxy_stats import Gateway
 from ingressctl.api.formats.request_metrics import Proxy, Series
-from ingressctl.api.knative import istio_config
-from ingressctl.core.routing import knative_hosts
+from ingressctl.api.knative import ingresses, istio_config
+from ingressctl.api.refs import Raw, Ref, annotations_of, labels_of, ref_of
+from ingressctl.core.installed import find_traits
+from ingressctl.core.kinds import GATEWAY, ISTIO_GATEWAY, SERVICE
+from ingressctl.core.routing import gateway_services, knative_gateways, knative_hosts
+from ingressctl.core.snapshot import Reader
+from ingressctl.sources.kserve.common import gateway_choice, gateways, provider_moves
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
 
-_KOURIER_NAMESPACES = ("kourier-system", "knative-serving-ingress")
-"""Those of Kourier's manifest and of OpenShift. Knative's operator uses Knative's own."""
+_KOURIER_SERVICE = "kourier-internal"
+_NAME_OVERRIDE = "gateway.istio.io/name-override"
 
 
-def list_gateways(scope: ServiceScope, series: Sequence[Series]) -> tuple[Gateway, ...]:
-    """Return the gateways that have these series, or none if Prometheus is to be asked."""
+def list_gateways(
+    scope: ServiceScope, series: Sequence[Series], ingress: Raw | None = None
+) -> tuple[Gateway, ...]:
+    """Return the gateways that have these series, or none if Prometheus is to be asked.
+
+    In Knative mode, `ingress` is the component's KIngress.
+    """
     if not scope.reader.settings.lacks_prometheus:
         return ()
     proxies = dict.fromkeys(item.proxy for item in series if item.proxy)
     found = (
-        Gateway(proxy, namespace, name)
+        gateway
         for proxy in proxies
-        for namespace, _, name in (item.partition("/") for item in _list_services(scope, proxy))
-        if not (dns.label_fault(namespace) or dns.label_fault(name))
+        for gateway in _list_for_proxy(scope, proxy, ingress or {})
+        if not (dns.label_fault(gateway.namespace) or dns.label_fault(gateway.name))
     )
     return tuple(dict.fromkeys(found))
 
 
-def _list_services(scope: ServiceScope, proxy: Proxy) -> Iterator[str]:
+def _list_for_proxy(scope: ServiceScope, proxy: Proxy, ingress: Raw) -> Iterator[Gateway]:
     settings = scope.reader.settings
     if proxy == "built-in":
-        yield settings.gateway_service
+        yield _from_name(proxy, settings.gateway_service)
     elif settings.rollout_gateways:
-        yield from settings.rollout_gateways
+        yield from (_from_name(proxy, name) for name in settings.rollout_gateways)
     elif proxy == "kourier":
-        namespaces = (*_KOURIER_NAMESPACES, settings.knative_namespace)
-        yield from (f"{namespace}/kourier-internal" for namespace in namespaces)
+        yield _find_kourier(ingress, scope.reader)
+    elif scope.is_standard:
+        yield from _list_standard(scope)
     else:
-        yield from _list_istio_services(scope)
+        yield from _list_knative(ingress, scope.reader)
 
 
-def _list_istio_services(scope: ServiceScope) -> Iterator[str]:
-    settings = scope.reader.settings
-    data = dict(knative_hosts.read_config_pairs(istio_config.NAME, scope.reader))
-    config = istio_config.parse(data, settings.knative_namespace, settings.cluster_domain)
-    hosts = [gateway.host for gateway in (*config.external, *config.local)]
-    if scope.is_standard:
-        ingress = scope.load_ingress()
-        hosts.append(ingress.localGatewayService)
-        yield f"{ingress.kserveIngressGateway}-istio"  # Istio creates it for such a Gateway
-    for host in hosts:
-        name, namespace, *_ = f"{host}.".split(".")
-        yield f"{namespace}/{name}"
+def _find_kourier(ingress: Raw, reader: Reader) -> Gateway:
+    """Kourier reports its Service in each KIngress. Knative's operator puts it beside Knative."""
+    reported = (_from_host("kourier", host) for host in ingresses.list_local_gateway_hosts(ingress))
+    default = Gateway("kourier", reader.settings.knative_namespace, _KOURIER_SERVICE)
+    return next((item for item in reported if item.name == _KOURIER_SERVICE), default)
+
+
+def _list_knative(ingress: Raw, reader: Reader) -> Iterator[Gateway]:
+    ingress_class = ingresses.get_class(ingress) or knative_gateways.read_default_class(reader)
+    if ingress_class == knative_gateways.GATEWAY_API_CLASS:
+        listed = knative_gateways.find_for_class(ingress_class, reader)
+        for name, host in (*listed.public, *listed.local):
+            yield from [_from_host("istio", host)] if host else _list_for_gateway_api(name, reader)
+    else:
+        config = _load_istio_config(reader).select(labels_of(ingress))
+        yield from (_from_host("istio", item.host) for item in (*config.external, *config.local))
+
+
+def _list_standard(scope: ServiceScope) -> Iterator[Gateway]:
+    """Yield the gateways of each provider in use, and the local one."""
+    reader, ingress = scope.reader, scope.load_ingress()
+    chosen = [
+        item.name for item in gateway_choice.select_entries(scope.service.raw, scope.mode, reader)
+    ]
+    local = _from_host("istio", ingress.localGatewayService)
+    for provider in provider_moves.list_in_use(scope.mode, ingress, reader):
+        traits = find_traits(provider, reader)
+        names = [item.name for item in gateways.select_gateways(ingress, traits)]
+        if chosen and provider == provider_moves.select_routed(scope.mode, ingress, reader):
+            names = chosen
+        for name in names:
+            if traits.route_api == "HTTPRoute":
+                yield from _list_for_gateway_api(name, reader)
+            elif traits.route_api == "VirtualService":
+                is_only = len(ingress.gateways) == 1
+                yield from _list_for_istio_gateway(name, local, reader, is_only=is_only)
+    yield local
+
+
+def _list_for_gateway_api(name: str, reader: Reader) -> Iterator[Gateway]:
+    """Istio labels the Service that it creates. Otherwise the Gateway's addresses name one."""
+    namespace, _, name = name.partition("/")
+    ref = Ref(*GATEWAY, namespace, name)
+    obj = reader.get_manifest(ref) or {}
+    addresses = (get_text(item, "value") for item in list_items(obj.get("spec"), "addresses"))
+    service = gateway_services.find(ref, reader)
+    if service and reader.exists(service.ref):
+        yield Gateway("istio", service.ref.namespace, service.ref.name, is_required=True)
+    elif hosts := [address for address in addresses if ".svc" in address]:
+        yield from (_from_host("istio", host) for host in hosts)
+    else:
+        default = f"{name}-{get_text(obj, 'spec', 'gatewayClassName') or 'istio'}"
+        yield _from_name("istio", f"{namespace}/{annotations_of(obj).get(_NAME_OVERRIDE, default)}")
+
+
+def _list_for_istio_gateway(
+    name: str, local: Gateway, reader: Reader, *, is_only: bool
+) -> list[Gateway]:
+    """An Istio Gateway selects pods in any namespace, but only the installation's are trusted."""
+    namespace, _, short_name = name.rpartition("/")
+    external = _load_istio_config(reader).external
+    configured = [_from_host("istio", item.host) for item in external]
+    obj = reader.get_manifest(Ref(*ISTIO_GATEWAY, namespace, short_name))
+    selector = get_mapping(obj, "spec", "selector")
+    trusted = {namespace, local.namespace, *(item.namespace for item in configured)} - {""}
+    services = [
+        ref_of(service)
+        for item in sorted(trusted)
+        for service in reader.list(SERVICE, item)
+        if selector and selector.items() <= get_mapping(service, "spec", "selector").items()
+    ]
+    if services:
+        return [Gateway("istio", service.namespace, service.name) for service in services]
+    named = [_from_host("istio", item.host) for item in external if is_only or item.name == name]
+    return named or [_from_name("istio", name)]
+
+
+def _load_istio_config(reader: Reader) -> istio_config.IstioConfig:
+    data = dict(knative_hosts.read_config_pairs(istio_config.NAME, reader))
+    return istio_config.parse(
+        data, reader.settings.knative_namespace, reader.settings.cluster_domain
+    )
+
+
+def _from_name(proxy: Proxy, service: str) -> Gateway:
+    """Return the gateway of a Service ``NAMESPACE/NAME``, which must exist."""
+    namespace, _, name = service.partition("/")
+    return Gateway(proxy, namespace, name, is_required=True)
+
+
+def _from_host(proxy: Proxy, host: str) -> Gateway:
+    """Return the gateway at a Service's host. If it does not exist, no client can call it."""
+    name, namespace, *_ = f"{host}.".split(".")
+    return Gateway(proxy, namespace, name)

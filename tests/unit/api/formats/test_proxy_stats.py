@@ -6,7 +6,7 @@ import re
 import pytest
 
 from ingressctl.api.formats import proxy_stats
-from tests.unit.api.formats.istio_stats import istio
+from tests.unit.api.formats.istio_stats import OUTCOMES, istio
 
 
 def test_istio_counts_by_host_as_the_client_reports_it():
@@ -31,10 +31,16 @@ def test_istio_counts_by_host_as_the_client_reports_it():
     )
     counters = {"answered": 100, "client_errors": 4, "errors": 6, "timeouts": 1}
     assert proxy_stats.parse("".join(lines)) == {
-        "ns/a": {**counters, 0.5: 80, math.inf: 93},
+        "ns/a": {**counters, "buckets": {0.5: 80, math.inf: 93}},
         "example.com": {"answered": 1000},
         "other/a": {"answered": 7},
     }
+
+
+@pytest.mark.parametrize(("labels", "outcome"), OUTCOMES)
+def test_istio_shows_a_grpc_failure_or_that_it_cannot(labels, outcome):
+    expected = {"answered": 3, outcome: 3} if outcome else {"answered": 3}
+    assert proxy_stats.parse(istio("requests_total", 3, **labels)) == {"ns/a": expected}
 
 
 def test_envoy_adds_up_the_clusters_of_a_service():
@@ -50,7 +56,14 @@ envoy_cluster_external_upstream_rq_xx{envoy_response_code_class="2",envoy_cluste
 envoy_cluster_upstream_rq_retry{envoy_cluster_name="ns/a-b"} 3
 """
     assert proxy_stats.parse(text) == {
-        "ns/a": {"answered": 7, "errors": 2, "sent": 9, "active": 1, "timeouts": 2, 250: 4},
+        "ns/a": {
+            "answered": 7,
+            "errors": 2,
+            "sent": 9,
+            "active": 1,
+            "timeouts": 2,
+            "buckets": {250: 4},
+        },
         "ns/a-b": {"retried": 3},
     }
 

@@ -1,6 +1,7 @@
 """The controller's own queries on the real Prometheus, which is loaded with simulated scrapes.
 
 The series have the labels of Envoy's and of Istio's. As there, each begins with its first event.
+The same series, as a pod's text, must give the same verdicts without Prometheus.
 """
 
 import math
@@ -8,18 +9,32 @@ import shutil
 import subprocess
 from collections import defaultdict
 from datetime import timedelta
-from itertools import count, takewhile
+from itertools import chain, count, product, takewhile
 
 import pytest
 
-from benchmarks.gate_odds import HARD_ROWS, SCENARIOS, START, STEPS, Outage, Rollout, Scenario
+from benchmarks.gate_odds import (
+    ERRORS,
+    HANGING_ROWS,
+    HARD_ROWS,
+    LATENCY,
+    SCENARIOS,
+    START,
+    STEPS,
+    Outage,
+    Rollout,
+    Scenario,
+)
 from e2e.bed import ports
-from ingressctl.api.formats import request_metrics
+from ingressctl.api.formats import proxy_stats, request_metrics
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Ref
 from ingressctl.cluster.rollouts.gate_reader import GateReader
 from ingressctl.rollouts import step_machine
+from ingressctl.rollouts.gateway_counts import Scrape, Versions
 from tests.prometheus import serve_config
+from tests.unit.api.formats.istio_stats import OUTCOMES, istio
+from tests.unit.rollouts.gate_states import build_state
 
 pytestmark = [
     pytest.mark.slow,
@@ -45,20 +60,28 @@ CASES = {
     "refusing": (Scenario(0.9, 0.1, plan=CLIENT_ERRORS), 2, 15, "RolledBack"),
     "both-refusing": (Scenario(0.1, 0.1, plan=CLIENT_ERRORS), 2, 30, "Succeeded"),
     "hanging": (SCENARIOS["errors_30"], 2, 15, "RolledBack"),
+    "timing-out": (HANGING_ROWS["hang_50"].scenario, 10, 30, "RolledBack"),
+    "excused": (Scenario(0, 0.4, Outage(3, 0, 9999, 0.3, is_shared=False)), 2, 60, "RolledBack"),
     "restart": (SCENARIOS["errors_30"], 2, 15, "RolledBack"),
 }
-RESTART_SECOND, UP_SECONDS = 40, 3600
-TARGET = 'job="gateway",instance="one"'
+ENVOY_CASES = {
+    # Only Envoy's series show the requests that are open.
+    "leaving": (HANGING_ROWS["leave_10_long"].scenario, "RolledBack"),
+    "leaving-streams": (HANGING_ROWS["leave_10_streams"].scenario, "RolledBack"),
+    "long": (HANGING_ROWS["long_mixed"].scenario, "Succeeded"),
+}
+RESTART_SECOND, UP_SECONDS = 40, 7200
+TARGET, LOST_TARGET = 'job="gateway",instance="one"', 'job="gateway",instance="two"'
 SELECTORS = {
     "envoy": lambda name: request_metrics.select_kourier_service("ns", name),
     "istio": lambda name: request_metrics.select_istio_service("ns", name),
 }
 
 
-def list_envoy_counts(name, code, bad, total, slow):
+def list_envoy_counts(name, code, bad, total, slow, unanswered=0, active=0):
     labels = f'{TARGET},envoy_cluster_name="ns/{name}_80"'
-    yield "envoy_cluster_upstream_rq_total", labels, total
-    yield "envoy_cluster_upstream_rq_active", labels, 0
+    yield "envoy_cluster_upstream_rq_total", labels, total + unanswered
+    yield "envoy_cluster_upstream_rq_active", labels, active
     answered = total - bad if code == 0 else total
     for digit, value in ((2, total - bad), (code // 100, bad if code else 0)):
         if value:
@@ -90,19 +113,43 @@ def list_buckets(metric, labels, total, slow):
         yield metric, f'{labels},le="{bound}"', value
 
 
-def list_samples(case, rollout):
+def list_counts(case, rollout, second):
+    """Yield the metric, the labels and the value of each series at one time."""
     plan = rollout.scenario.plan
     code = 0 if case == "hanging" else 400 if plan == CLIENT_ERRORS else 503
     (pod,) = rollout.pods
-    scrapes = count(pod.first_scrape, rollout.scrape)
+    since = RESTART_SECOND if case == "restart" and second > RESTART_SECOND else -math.inf
+    for side, version in (("canary", pod.canary), ("stable", pod.stable)):
+        bad, total, near_limit = version.count(since, second)
+        counts = (0, total, (bad, near_limit)) if "latency" in plan else (bad, total, (0, 0))
+        backlog = (version.count_unanswered(second), version.count_open(second))
+        yield from list_envoy_counts(
+            f"{case}-{side}", code, *counts, *(backlog if version.sent else ())
+        )
+        yield from list_istio_counts(f"{case}-{side}", code, *counts)
+
+
+def list_samples(case, rollout):
+    scrapes = count(rollout.pods[0].first_scrape, rollout.scrape)
     for second in takewhile(lambda second: second <= rollout.second, scrapes):
-        since = RESTART_SECOND if case == "restart" and second > RESTART_SECOND else -math.inf
-        for side, version in (("canary", pod.canary), ("stable", pod.stable)):
-            bad, total, near_limit = version.count(since, second)
-            counts = (0, total, (bad, near_limit)) if "latency" in plan else (bad, total, (0, 0))
-            for list_counts in (list_envoy_counts, list_istio_counts):
-                for metric, labels, value in list_counts(f"{case}-{side}", code, *counts):
-                    yield f"{metric}{{{labels}}}", second, value
+        for metric, labels, value in list_counts(case, rollout, second):
+            yield f"{metric}{{{labels}}}", second, value
+
+
+def list_other_samples():
+    """Yield five minutes of Istio's series for each of `OUTCOMES`, and for unusual gateways."""
+    for second in range(0, 300, 30):
+        rising = {f"outcome-{index}": labels for index, (labels, _) in enumerate(OUTCOMES)}
+        lines = [
+            *((name, TARGET, second, labels) for name, labels in rising.items()),
+            ("probed", TARGET, 2 if second < 60 else 4, {}),
+            ("half-read", TARGET, second, {}),
+            ("half-read", LOST_TARGET, second, {}),
+        ]
+        for name, target, value, labels in lines:
+            line = istio("requests_total", value, host=f"{name}.ns.svc.cluster.local", **labels)
+            yield line.split()[0].replace("{", f"{{{target},"), second, value
+        yield f"up{{{LOST_TARGET}}}", second, int(second < 200)
 
 
 @pytest.fixture(scope="module")
@@ -112,7 +159,8 @@ def simulated():
         case: Rollout(scenario, rate, 1, scrape)
         for case, (scenario, rate, scrape, _) in CASES.items()
     }
-    return {case: (rollout, rollout.run()) for case, rollout in rollouts.items()}
+    rollouts |= {case: Rollout(scenario, 50, 1, 30) for case, (scenario, _) in ENVOY_CASES.items()}
+    return {case: (rollout, rollout.run(UP_SECONDS)) for case, rollout in rollouts.items()}
 
 
 @pytest.fixture(scope="module")
@@ -120,9 +168,9 @@ def url(simulated, tmp_path_factory):
     series = defaultdict(
         list, {f"up{{{TARGET}}}": [(at, 1) for at in range(-3700, UP_SECONDS, 60)]}
     )
-    for case, (rollout, _) in simulated.items():
-        for name, second, value in list_samples(case, rollout):
-            series[name].append((second, value))
+    samples = (list_samples(case, rollout) for case, (rollout, _) in simulated.items())
+    for name, second, value in chain(*samples, list_other_samples()):
+        series[name].append((second, value))
     lines = (
         f"{name} {value} {START.timestamp() + second:.3f}\n"
         for name, samples in series.items()
@@ -165,6 +213,85 @@ async def test_the_real_queries_give_the_simulated_verdicts(url, simulated, gate
     expected = [*(state.progress for state, _ in rollout.checks[1:]), last]
     assert last.phase == CASES[case][-1]
     assert list(map(summarize, history)) == list(map(summarize, expected))
+
+
+@pytest.mark.parametrize("case", ENVOY_CASES)
+async def test_the_real_queries_see_envoys_open_requests_as_simulated(url, simulated, case):
+    rollout, last = simulated[case]
+    history = await replay(url, "envoy", case, rollout)
+    expected = [*(state.progress for state, _ in rollout.checks[1:]), last]
+    assert last.phase == ENVOY_CASES[case][-1]
+    assert list(map(summarize, history)) == list(map(summarize, expected))
+
+
+class ParsedRollout(Rollout):
+    """Reads its pod by parsing the series that Prometheus is loaded with."""
+
+    def __init__(self, case, gateway, scraped):
+        super().__init__(scraped.scenario, scraped.rate, 1, scraped.scrape, "pods")
+        self.case, self.gateway = case, gateway
+
+    def _read_pods(self, gate):
+        counts = list_counts(self.case, self, self.second)
+        lines = (f"{metric}{{{labels}}} {value}\n" for metric, labels, value in counts)
+        found = proxy_stats.parse("".join(line for line in lines if line.startswith(self.gateway)))
+        names = (f"ns/{self.case}-{side}" for side in ("canary", "stable"))
+        return Scrape({"one": Versions(*(found.get(name, {}) for name in names))})
+
+
+@pytest.mark.parametrize(
+    ("case", "gateway"), [*product(CASES, SELECTORS), *product(ENVOY_CASES, ["envoy"])]
+)
+def test_the_pods_give_the_same_verdict(simulated, case, gateway):
+    scraped, expected = simulated[case]
+    progress = ParsedRollout(case, gateway, scraped).run(UP_SECONDS)
+    assert progress.phase == expected.phase
+
+
+async def check_istio(url, backend, plan, *, probed_until=None, held=False):
+    series = (SELECTORS["istio"](backend),)
+    state = replace(build_state(plan, held=held), series=series, stable_series=series)
+    state = replace(state, names={"stable": backend}, probed_until=probed_until)
+    (result,) = (await check_at(url, state, START + timedelta(seconds=280))).results
+    return result
+
+
+@pytest.mark.parametrize("index", range(len(OUTCOMES)))
+async def test_prometheus_counts_a_response_as_the_parser_does(url, index):
+    errors, refusals = [
+        await check_istio(url, f"outcome-{index}", plan) for plan in (ERRORS, CLIENT_ERRORS)
+    ]
+    outcome = OUTCOMES[index][1]
+    verdicts = {"errors": "failed", "uncoded": "inconclusive"}
+    assert errors.verdict == verdicts.get(outcome, "passed")
+    assert bool(refusals.measurement and refusals.measurement.canary.window.bad) == (
+        outcome == "client_errors"
+    )
+
+
+@pytest.mark.parametrize("held", [True, False])
+@pytest.mark.parametrize(
+    ("backend", "plan", "verdict", "message"),
+    [
+        ("outcome-0", LATENCY, "inconclusive", "have no latency buckets; restore"),
+        ("outcome-10", ERRORS, "inconclusive", "have no response codes; restore"),
+        ("half-read", ERRORS, "unproven", "Prometheus fails to scrape two"),
+    ],
+)
+async def test_no_gate_passes_on_a_part_of_the_series(url, held, backend, plan, verdict, message):
+    result = await check_istio(url, backend, plan, held=held)
+    assert result.verdict == verdict
+    assert message in result.message
+
+
+@pytest.mark.parametrize(
+    ("backend", "probed_until", "verdict"),
+    [("probed", 45, "quiet"), ("outcome-0", 45, "passed"), ("outcome-0", 260, "unproven")],
+)
+async def test_probes_release_no_canary(url, backend, probed_until, verdict):
+    probed = START + timedelta(seconds=probed_until)
+    result = await check_istio(url, backend, ERRORS, probed_until=probed, held=True)
+    assert result.verdict == verdict
 
 
 def summarize(progress):

@@ -6,7 +6,7 @@ import pytest
 from aiohttp import web
 from aiohttp.test_utils import TestServer
 
-from benchmarks.gate_odds import START
+from benchmarks.gate_odds import ERRORS, LATENCY, START
 from ingressctl.api.formats import proxy_stats, request_metrics
 from ingressctl.api.formats.proxy_stats import Gateway
 from ingressctl.api.records import replace
@@ -19,15 +19,19 @@ from tests.unit.rollouts.gate_states import build_state
 
 REF = Ref("", "", "ns", "iris")
 GATEWAYS = tuple(Gateway("istio", "edge", name) for name in ("public", "local"))
-STABLE = istio("requests_total", 5, host="v1.ns.svc.cluster.local")
+
+
+def count_stable(requests, **labels):
+    return istio("requests_total", requests, host="v1.ns.svc.cluster.local", **labels)
 
 
 class Cluster:
     """An API server with two Services for the same pods, and those pods. Only the first listens."""
 
     def __init__(self):
-        self.respond, self.error = lambda: web.Response(text=STABLE), None
+        self.respond, self.error = lambda: web.Response(text=count_stable(len(self.reads))), None
         self.addresses, self.reads, self.gets = ["127.0.0.1"], [], 0
+        self.ready, self.failing_path = "False", ""
         self.reader = GateReader("", client=self)
         canary, stable = ((request_metrics.select_istio_service("ns", n),) for n in ("v2", "v1"))
         self.state = replace(
@@ -40,11 +44,15 @@ class Cluster:
 
     async def get(self, path, _query=None):
         self.gets += 1
-        if self.error:
+        if self.error and self.failing_path in path:
             raise self.error
         if "/services/" in path:
             return {"spec": {"selector": {"app": "gateway"}}}
-        pods = ({"metadata": {"uid": ip}, "status": {"podIP": ip}} for ip in self.addresses)
+        conditions = [{"type": "Ready", "status": self.ready}]
+        pods = (
+            {"metadata": {"uid": ip, "name": ip}, "status": {"podIP": ip, "conditions": conditions}}
+            for ip in self.addresses
+        )
         return {"items": list(pods)}
 
     async def serve(self, request):
@@ -54,6 +62,18 @@ class Cluster:
 
     async def read(self):
         (result,) = (await self.reader.check(REF, self.state, START)).results
+        return result
+
+    async def check_a_healthy_canary(self):
+        host, state = (
+            "v2.ns.svc.cluster.local",
+            replace(self.state, progress=build_state().progress),
+        )
+        self.respond = lambda: web.Response(
+            text=istio("requests_total", len(self.reads), host=host)
+        )
+        await self.reader.check(REF, state, START)
+        (result,) = (await self.reader.check(REF, state, START + state.plan.interval)).results
         return result
 
 
@@ -67,8 +87,8 @@ async def cluster(monkeypatch):
 
 
 async def test_each_pod_is_read_once_with_a_filter_and_rollouts_share_the_list(cluster):
-    results = await asyncio.gather(*(cluster.read() for _ in range(5)))
-    assert {result.verdict for result in results} == {"passed"}
+    verdicts = [(await cluster.read()).verdict for _ in range(5)]
+    assert verdicts == ["unproven"] + ["passed"] * 4
     assert (len(cluster.reads), cluster.gets) == (5, 4)
     assert cluster.reads[0].path == "/stats/prometheus"
     assert cluster.reads[0].query == {
@@ -76,32 +96,79 @@ async def test_each_pod_is_read_once_with_a_filter_and_rollouts_share_the_list(c
     }
 
 
-async def test_an_unreachable_or_pending_pod_is_left_out(cluster):
+@pytest.mark.parametrize(
+    ("ready", "verdict", "message"),
+    [("False", "passed", ""), ("True", "unproven", "cannot read the gateway's pod edge/127.0.0.2")],
+)
+async def test_an_unreachable_pod_is_left_out_unless_it_is_ready(cluster, ready, verdict, message):
     cluster.addresses += ["127.0.0.2", ""]
-    assert (await cluster.read()).verdict == "passed"
+    cluster.ready = ready
+    result = await cluster.check_a_healthy_canary()
+    assert result.verdict == verdict
+    assert message in result.message
+
+
+@pytest.mark.parametrize(
+    ("status", "is_required", "problem"),
+    [
+        (403, False, "cannot list the pods of the gateway edge/public: the controller lacks"),
+        (404, True, "the gateway's Service edge/public does not exist; name every gateway's"),
+        (404, False, ""),
+    ],
+)
+async def test_one_gateway_does_not_stand_in_for_another(cluster, status, is_required, problem):
+    cluster.error, cluster.failing_path = ApiStatusError(status, ""), "/services/public"
+    gateways = tuple(item._replace(is_required=is_required) for item in GATEWAYS)
+    cluster.state = replace(cluster.state, gateways=gateways)
+    assert problem in (await cluster.read()).message
+    result = await cluster.check_a_healthy_canary()
+    assert result.verdict == ("inconclusive" if problem else "passed")
+    assert problem in result.message
+
+
+@pytest.mark.parametrize(
+    ("plan", "labels", "lack"), [(ERRORS, {"code": ""}, "response codes"), (LATENCY, {}, "buckets")]
+)
+async def test_series_that_lack_what_a_gate_needs_hold_the_canary(cluster, plan, labels, lack):
+    cluster.state = replace(cluster.state, plan=build_state(plan).plan)
+    cluster.respond = lambda: web.Response(text=count_stable(len(cluster.reads), **labels))
+    await cluster.read()
+    result = await cluster.read()
+    assert result.verdict == "inconclusive"
+    assert f"{lack}; restore them in Istio's Telemetry resources" in result.message
 
 
 async def test_a_stable_version_that_no_gateway_has_seen_holds_the_canary(cluster):
     cluster.respond = web.Response
     result = await cluster.read()
     assert result.verdict == "quiet"
-    assert result.message.startswith("the gates have seen 0 requests to v1; send it one, or if")
+    assert result.message.startswith("the gates have seen 0 requests to v1; send it some, or if")
 
 
 @pytest.mark.parametrize(
     ("respond", "reason"),
     [
-        (lambda: web.Response(status=503), "HTTP 503"),
-        (lambda: web.Response(status=302, headers={"Location": "/other"}), "HTTP 302"),
-        (lambda: web.Response(text="<html>"), "not the Prometheus text format"),
-        (lambda: web.Response(text=STABLE * 20_000), "the response exceeds 2 MiB"),
+        (lambda: web.Response(status=503), "HTTP 503; let the controller reach the port"),
+        (
+            lambda: web.Response(status=302, headers={"Location": "/other"}),
+            "HTTP 302; let the controller reach the port",
+        ),
+        (lambda: web.Response(text="<html>"), "not the Prometheus text format; let the"),
+        (
+            lambda: web.Response(text=count_stable(1) * 20_000),
+            "the response exceeds 2 MiB; drop labels",
+        ),
+        (
+            lambda: web.Response(text="a 1\n" * 10_001),
+            "the response exceeds 10,000 lines; drop labels",
+        ),
     ],
 )
 async def test_a_bad_response_names_the_cause_and_the_remedy(cluster, respond, reason):
     cluster.respond = respond
     result = await cluster.read()
     assert (result.verdict, len(cluster.reads)) == ("inconclusive", 1)
-    assert f"gateway edge/public: {reason}; let the controller reach their port" in result.message
+    assert f"gateway edge/public: {reason}" in result.message
 
 
 async def test_a_pod_that_never_responds_times_out(cluster, monkeypatch):
@@ -124,7 +191,7 @@ async def test_a_gateway_that_cannot_be_found_names_the_chart_value(cluster, sta
     cluster.error = ApiStatusError(status, "")
     result = await cluster.read()
     assert result.verdict == "inconclusive"
-    assert result.message.startswith(f"{problem}; name the gateway's Service in the chart value")
+    assert result.message.startswith(f"{problem}; name every gateway's Service in the chart value")
 
 
 async def test_a_pause_begins_with_a_baseline_and_so_does_a_new_leader(cluster):

@@ -1,7 +1,10 @@
 """Gates on an installation with only rollouts, which has no provider."""
 
+from datetime import timedelta
+
 import pytest
 
+from ingressctl.api.formats.timestamps import parse_timestamp
 from ingressctl.api.kserve import rollout_plans
 from ingressctl.api.kserve.rollouts import RolloutState, start_step
 from ingressctl.core import findings
@@ -19,7 +22,7 @@ QUERY = """{name: own, max: 1, query: 'up{revision="${canary}"}'}"""
 ENABLED = {"data": {"request-metrics-protocol": "prometheus"}}
 
 
-def build_reader(ingress_class, version="1.21.0", data=None, istio=None, **settings):
+def build_reader(ingress_class, version="1.21.0", data=None, istio=None, objects=(), **settings):
     def build_config(name, data):
         labels = {"app.kubernetes.io/version": version}
         metadata = {"namespace": "knative-serving", "name": name, "labels": labels}
@@ -29,7 +32,7 @@ def build_reader(ingress_class, version="1.21.0", data=None, istio=None, **setti
     configs = [build_config("config-network", network), build_config("config-observability", data)]
     configs.append(build_config("config-istio", istio))
     settings = Settings(write=frozenset({"rollouts"}), beside_kserve=True, **settings)
-    return Reader(Snapshot.of(configs), settings, providers={})
+    return Reader(Snapshot.of([*configs, *objects]), settings, providers={})
 
 
 def build_service(*gates):
@@ -98,8 +101,21 @@ def test_admission_warns_of_a_gate_without_metrics(config, gate, problem):
 
 
 EDGE = {"gateway.edge.public": "proxy.edge.svc.cluster.local"}
+PROBED = "2024-01-01T00:00:00Z"
 LOCAL = "istio-system/knative-local-gateway"
-KOURIER = ("kourier-system", "knative-serving-ingress", "knative-serving")
+
+
+def build_ingress(ingress_class, local_host="", ready="True"):
+    name = f"{ingress_class}.ingress.networking.knative.dev"
+    metadata = {"namespace": "team-a", "name": "iris-predictor", "generation": 1}
+    metadata["annotations"] = {"networking.knative.dev/ingress.class": name}
+    status = {
+        "observedGeneration": 1,
+        "conditions": [{"type": "Ready", "status": ready, "lastTransitionTime": PROBED}],
+        "privateLoadBalancer": {"ingress": [{"domainInternal": local_host}]},
+    }
+    kind = {"apiVersion": "networking.internal.knative.dev/v1alpha1", "kind": "Ingress"}
+    return {**kind, "metadata": metadata, "status": status}
 
 
 @pytest.mark.parametrize(
@@ -109,7 +125,12 @@ KOURIER = ("kourier-system", "knative-serving-ingress", "knative-serving")
         ("istio", {"istio": EDGE}, ["edge/proxy", LOCAL]),
         ("istio", {"istio": {"gateway.a.b": "../secrets"}}, [LOCAL]),
         ("istio", {"istio": EDGE, "rollout_gateways": ("a/b",)}, ["a/b"]),
-        ("kourier", {}, [f"{namespace}/kourier-internal" for namespace in KOURIER]),
+        ("kourier", {}, ["knative-serving/kourier-internal"]),
+        (
+            "kourier",
+            {"objects": [build_ingress("kourier", "kourier-internal.edge.svc.cluster.local")]},
+            ["edge/kourier-internal"],
+        ),
         ("istio", {"lacks_prometheus": False}, []),
     ],
 )
@@ -119,3 +140,21 @@ def test_only_the_installation_names_the_gateways_to_read(ingress_class, config,
     _, state = add_series(obj, reader)
     assert (list(map(str, state.gateways)), list_warnings(obj, reader)) == (gateways, [])
     assert all(gateway.proxy == ingress_class for gateway in state.gateways)
+
+
+@pytest.mark.parametrize(("ready", "is_probed"), [("True", False), ("Unknown", True)])
+def test_the_network_layer_probes_until_the_kingress_is_ready(ready, is_probed):
+    reader = build_reader("istio", objects=[build_ingress("istio", ready=ready)])
+    _, state = add_series(build_service(ERRORS), reader)
+    probed = parse_timestamp(PROBED)
+    assert state.is_probed_after(probed - timedelta(seconds=1))
+    assert state.is_probed_after(probed) == is_probed
+
+
+@pytest.mark.parametrize(("lacks_prometheus", "seconds"), [(True, 10), (False, 1)])
+def test_a_plan_cannot_read_the_gateways_pods_every_second(lacks_prometheus, seconds):
+    obj = build_service(ERRORS)
+    plan = f"{{steps: [{{weight: 10}}], interval: 1s, gates: [{ERRORS}]}}"
+    obj["metadata"]["annotations"]["ingressctl.dev/rollout"] = plan
+    _, state = add_series(obj, build_reader("istio", lacks_prometheus=lacks_prometheus))
+    assert state.plan.interval == timedelta(seconds=seconds)

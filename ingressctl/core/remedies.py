@@ -75,6 +75,21 @@ MOVE_PORT_TO_CANARY = Remedy(
     "move the traffic to a canary with the new port and promote it by name", _has_canaries
 )
 
+# A network layer other than Istio.
+
+WAYS_TO_LEAVE_ROUTES_TO_KNATIVE = (
+    Remedy(
+        "set ingress.disableIstioVirtualHost to true in inferenceservice-config and call the "
+        "components' hosts",
+        lambda controller: not controller.overrides_disabled_routing,
+    ),
+    Remedy(
+        "install ingressctl with values/rollouts.yaml, which writes no routes, and call the "
+        "components' hosts",
+        lambda controller: controller.overrides_disabled_routing,
+    ),
+)
+
 # Settings of later releases of KServe.
 
 ENABLE_GATEWAY_API = Remedy(

@@ -697,8 +697,7 @@ ISTIO_ROUTE_OVER_OTHER_LAYER = define(
     "VirtualService in front of another network layer",
     "the VirtualService forwards to Istio's local gateway {host}, where Knative programs no routes "
     "with the ingress class {layer}, so the service's own hosts do not answer",
-    "set ingress.disableIstioVirtualHost to true in inferenceservice-config and call the "
-    "components' hosts, or use the class istio",
+    "{remedy}",
 )
 """Cause: In Knative mode, a service's VirtualService forwards requests to Istio's local gateway.
 With another network layer, such as Kourier, that gateway has no route to the revisions.
@@ -706,7 +705,8 @@ With another network layer, such as Kourier, that gateway has no route to the re
 Example: `config-network` selects Kourier, and `inferenceservice-config` has KServe's defaults.
 
 Fix: Set `ingress.disableIstioVirtualHost`. The service's URL is then that of its predictor or
-transformer, which Knative serves.
+transformer, which Knative serves. Beside KServe, ingressctl ignores that key, so let it run only
+the rollout plans.
 """
 
 SCHEME_DIFFERS_FROM_GATEWAY = define(

@@ -9,6 +9,7 @@ from ingressctl.api.kserve.inferenceservices import MODE_ANNOTATION, STOP_ANNOTA
 from ingressctl.api.kserve.rollouts import PLAN_ANNOTATION
 from tests.cli.cli_runner import run
 from tests.cli.objects import MODEL, POD, build
+from tests.repros.folders import REPROS
 
 PLAN = "steps: [{weight: 50}]"
 APPROVED = "steps: [{weight: 50}, {weight: 100}]"
@@ -277,3 +278,13 @@ def test_a_plan_cannot_roll_out_a_multi_node_predictor(setup):
     }
     service = apply_merge_patch(build_service("Standard", PLAN), patch)
     assert "[IC7201]" in check(service, flags=["--setup", setup])
+
+
+@pytest.mark.parametrize(
+    ("release", "is_ready"), [("0.19", True), ("0.20", False), ("master", True)]
+)
+def test_one_release_of_kserve_deletes_the_workers(release, is_ready):
+    manifest = REPROS["multi-node-called-ready"] / "input.yaml"
+    flags = ("--against=none", "--setup=kserve", "--kserve-release", release)
+    result = run("describe", "isvc/big", "-nlab", "-f", manifest, *flags)
+    assert result.out.startswith("InferenceService lab/big is ready") == is_ready

@@ -68,6 +68,7 @@ from ingressctl.reconcile.admission import admission_review
 from ingressctl.reconcile.guard import approval
 from ingressctl.reconcile.pipeline import ReconcileResult
 from ingressctl.reconcile.resources import kind_names
+from ingressctl.sources.kserve.common import release_gaps
 
 STATUS = "status"
 DOMAIN_NOT_CLAIMED = "DomainAlreadyClaimed"
@@ -440,6 +441,16 @@ def _list_routes(
     return route_rows.list_rows(tables, reader, include=lambda ref: ref in descendants)
 
 
+def _is_unreported_outage(finding: Finding, node: OwnerNode) -> bool:
+    """Return whether a finding shows that an object cannot serve, although its status is Ready.
+
+    A revision is healthy without an activator. A manifest's workers are assumed to start.
+    """
+    if finding.code == codes.RELEASE_LACKS_FEATURE and finding.path == release_gaps.WORKERS_PATH:
+        return not uid_of(node.obj or {})
+    return finding.code == codes.NO_ACTIVATOR_RUNNING
+
+
 def _find_cause(
     node: OwnerNode,
     splits: Iterable[TrafficSplit],
@@ -455,8 +466,7 @@ def _find_cause(
     """
     found = owner_chain.find_root_cause(node)
     if found is None and (node.state.status == "True" or result is None):
-        # No status reports this, because the revision itself is healthy.
-        outage = next((item for item in reported if item.code == codes.NO_ACTIVATOR_RUNNING), None)
+        outage = next((item for item in reported if _is_unreported_outage(item, node)), None)
         return None if outage is None else RootCause.from_finding(outage, node.ref)
     if load_failure := load_failures.find_load_failure(node):
         hint = _suggest_next_step(found) if found else ""

@@ -48,10 +48,17 @@ class Address(Record):
     @property
     def title(self) -> str:
         """The address with the names of its gateways, for a message."""
-        names = " and ".join(dict.fromkeys(item.name for item in self.gateways if item.name))
+        listed = dict.fromkeys(item.name for item in self.gateways if item.name)
+        names = self._kourier or " and ".join(listed)
         if names and self.host:
             return f"gateway {names} at {self}"
         return f"gateway {names or self}".strip()
+
+    @property
+    def _kourier(self) -> str:
+        """Kourier's Service, if it is that. In route tables, it has the name of Istio's Gateway."""
+        ref = self.service
+        return f"{ref.namespace}/{ref.name}" if ref and ref.name == "kourier" else ""
 
     def get_origin(self, scheme: Scheme, port: int) -> str:
         """Return the URL to connect to for a client's scheme and port, or "" if there is none."""
@@ -60,7 +67,8 @@ class Address(Record):
 
     def has_gateway(self, name: str) -> bool:
         """Return whether a name from --gateway selects one of its gateways."""
-        return any(gateway.is_named(name) for gateway in self.gateways)
+        is_service = bool(name) and name == self._kourier
+        return is_service or any(gateway.is_named(name) for gateway in self.gateways)
 
 
 class GivenOrigin(Record):

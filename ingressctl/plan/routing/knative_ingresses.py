@@ -18,6 +18,7 @@ from ingressctl.extensions.kingress import adapter_registry, routes
 from ingressctl.extensions.second_hop import envoy_hop
 from ingressctl.plan.manifests import overlay
 from ingressctl.plan.manifests.overlay import Overlay
+from ingressctl.plan.simulate import kserve_controller
 from ingressctl.reconcile import pipeline
 
 _ANY_TIME = datetime.fromtimestamp(0, UTC)
@@ -39,16 +40,30 @@ def emit_proxy_routes(
 ) -> Iterator[tuple[str, Ref, ProviderOutput]]:
     """Yield the provider and routes of each KIngress that has routes only a proxy knows.
 
-    For a KIngress of another gateway, those are its recorded routes at the second hop.
+    That proxy is the built-in gateway or Kourier, which have the same routes. For a KIngress of
+    another gateway, they are its recorded routes at the second hop. `skip` has those that were
+    reconciled, which yields routes only for a class that ingressctl serves.
     """
     for obj in reader.list(KNATIVE_INGRESS):
-        name = adapter_registry.find_class_provider(ingresses.get_class(obj), reader)
-        if not name or ref_of(obj) in skip:
+        name = adapter_registry.find_class_translator(ingresses.get_class(obj), reader)
+        is_own = bool(adapter_registry.find_class_provider(ingresses.get_class(obj), reader))
+        if not name or (is_own and ref_of(obj) in skip):
             continue
         if not reader.providers[name].kinds:
-            yield name, ref_of(obj), emit(obj, reader)
-        elif (recorded := route_record.read(obj)) and envoy_hop.find(name, reader):
+            output = emit(obj, reader)
+            if not is_own or _is_left_to_kourier(obj, reader):  # it demands no credentials
+                opened = tuple(route.with_access(None) for route in output.routes)
+                output = replace(output, routes=opened)
+            yield name, ref_of(obj), output
+        elif is_own and (recorded := route_record.read(obj)) and envoy_hop.find(name, reader):
             yield envoy_hop.ENVOY, ref_of(obj), ProviderOutput(owner_of(obj), (), routes=recorded)
+
+
+def _is_left_to_kourier(obj: Raw, reader: Reader) -> bool:
+    """Without an installation to read, every class counts as served, so go by the set-up."""
+    settings = reader.settings
+    is_unprotected = kserve_controller.is_left_unprotected(obj, reader.snapshot, settings)
+    return is_unprotected or not settings.controller.routes.has_providers
 
 
 def index_childless(reader: Reader) -> dict[str, list[Raw]]:

@@ -6,7 +6,7 @@ from collections.abc import Iterable, Iterator
 
 from ingressctl.api.kserve import configmaps
 from ingressctl.api.refs import Ref, annotations_of, is_alias
-from ingressctl.core import naming
+from ingressctl.core import naming, remedies
 from ingressctl.core.installed import find_traits
 from ingressctl.core.kinds import CONFIG_MAP, KNATIVE_SERVICE, SERVICE
 from ingressctl.core.model import External, RewriteHost, Service, SetHeaders, WeightedBackend
@@ -125,8 +125,17 @@ def _check_network_layer(context: CheckContext) -> Iterator[Finding]:
             unserved -= _list_local_services(selected, reader)
         if target.host in unserved:
             layer = selected.partition(".")[0]
+            remedy = remedies.offer(
+                context.settings.controller,
+                *remedies.WAYS_TO_LEAVE_ROUTES_TO_KNATIVE,
+                "use the class istio",
+            )
             yield Finding.of(
-                codes.ISTIO_ROUTE_OVER_OTHER_LAYER, owner, host=target.host, layer=layer
+                codes.ISTIO_ROUTE_OVER_OTHER_LAYER,
+                owner,
+                host=target.host,
+                layer=layer,
+                remedy=remedy,
             )
 
 

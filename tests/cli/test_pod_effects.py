@@ -112,6 +112,7 @@ AS_STORED = {**MAIN, "resources": {"limits": {"cpu": "1000m"}}, "env": []}
         ({"parallelism": {"tensor": 2}}, {}, "model"),
         ({"labels": {"team": "a"}}, {}, "model"),
         ({"prefill": {"parallelism": {"tensor": 2}}}, {}, "prefill"),
+        ({"storageInitializer": {"enabled": False}}, {}, "model, prefill"),
         ({"model": {"name": "assistant"}}, {}, "model, prefill"),
         ({"router": {"scheduler": {"config": {"inline": {"a": 1}}}}}, {}, "endpoint picker"),
         ({}, {"template": {"nodeSelector": {"gpu": "b"}}}, "model"),

@@ -25,7 +25,8 @@ _COPIED_PREFIXES = (
     "internal.serving.kserve.io/localmodel",
 )
 """KServe copies these labels and annotations of the service to its model's pods."""
-_ADDED_BY_API_SERVER = (("protocol", "TCP"),)
+_DEFAULTS = (("protocol", "TCP"), ("readOnly", False))
+_EMPTY: tuple[object, ...] = (None, "", [], {})
 
 
 def describe(obj: Raw, reader: Reader) -> Mapping[str, object]:
@@ -50,7 +51,7 @@ def describe(obj: Raw, reader: Reader) -> Mapping[str, object]:
 
 
 def _normalize(value: Any, field: str = "") -> Any:
-    """Undo what a cluster does to a manifest: it adds defaults, and rewrites quantities."""
+    """Undo what a cluster does to a manifest: it adds or drops defaults and rewrites quantities."""
     if isinstance(value, list | tuple):
         return [_normalize(item) for item in value]
     if not isinstance(value, Mapping):
@@ -58,4 +59,4 @@ def _normalize(value: Any, field: str = "") -> Any:
     if field in ("limits", "requests"):
         return {key: quantities.parse_quantity(amount) for key, amount in value.items()}
     items = ((key, _normalize(item, key)) for key, item in value.items())
-    return {key: item for key, item in items if item and (key, item) not in _ADDED_BY_API_SERVER}
+    return {key: item for key, item in items if item not in _EMPTY and (key, item) not in _DEFAULTS}

@@ -113,9 +113,9 @@ soak-crashes: $(STAMP)
 	INGRESSCTL_EVERY_WRITE=1 $(E2E_SOAK) $(CRASH_TESTS) e2e/tests/install/test_install_upgrade.py
 
 # The parts run one at a time, because most of them send load.
-RELEASE_GROUPS = test-slow e2e-kserve e2e-kserve-history e2e-kserve-rollouts e2e-kserve-upgrade \
-    e2e-node e2e-node-production e2e-node-restore e2e-node-upgrade e2e-upgrade e2e-chart \
-    e2e-controller e2e-pins e2e-mesh e2e-history e2e-conformance
+RELEASE_GROUPS = test-slow e2e-kserve e2e-kserve-history e2e-kserve-kourier e2e-kserve-rollouts \
+    e2e-kserve-upgrade e2e-node e2e-node-production e2e-node-restore e2e-node-upgrade e2e-upgrade \
+    e2e-chart e2e-controller e2e-pins e2e-mesh e2e-history e2e-conformance
 RELEASE_SAMPLES = release-pairs release-histories release-fuzz release-chaos
 PARTS = $(RELEASE_GROUPS) $(RELEASE_SAMPLES)
 .PHONY: release-check $(RELEASE_SAMPLES)

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Collection
+from collections.abc import Collection, Mapping
 
 from e2e.terminal import ROOT, Terminal
 
@@ -13,13 +13,18 @@ PAGE = ROOT / "docs" / "getting-started" / "tutorial.md"
 class Reader:
     """Types one command at a time, and keeps the shell variables that the page sets."""
 
-    def __init__(self, shell: Terminal) -> None:
+    def __init__(self, shell: Terminal, replacements: Mapping[str, str] | None = None) -> None:
+        """`replacements` adapt the page's commands and output to another cluster."""
         self._shell = shell
+        self._page = PAGE.read_text("utf-8")
+        for old, new in (replacements or {}).items():
+            assert old in self._page, old
+            self._page = self._page.replace(old, new)
         self._variables: list[str] = []
 
     def follow(self, *, skipped: Collection[str] = ()) -> None:
         """Run the page's blocks, except for those that contain one of the `skipped` commands."""
-        blocks = re.findall(r"(?ms)^```(\w+)\n(.*?)^```", PAGE.read_text("utf-8"))
+        blocks = re.findall(r"(?ms)^```(\w+)\n(.*?)^```", self._page)
         _manifest, *steps = blocks  # the first commands copy it from the examples
         for language, block in steps:
             if not any(f"$ {command}" in block for command in skipped):

@@ -120,8 +120,8 @@ jobs:
           cache: restore
       - run: make ${{ matrix.group }}
 
-  # KServe and net-istio are not built here. Without their archive, these groups fail for a tag, and
-  # otherwise do not run.
+  # KServe, net-istio, Kourier and Flux are not built here. Without their archive, these groups fail
+  # for a tag, and otherwise do not run.
   kserve:
     name: make ${{ matrix.group }}
     if: vars.KSERVE_ARCHIVE_URL != '' || github.ref_type == 'tag'
@@ -131,7 +131,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        group: [e2e-kserve, e2e-kserve-history, e2e-kserve-rollouts, e2e-kserve-upgrade]
+        group: [e2e-kserve, e2e-kserve-history, e2e-kserve-kourier, e2e-kserve-rollouts, e2e-kserve-upgrade]
     container:
       image: python:3.11-bookworm
       options: --privileged --init

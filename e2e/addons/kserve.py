@@ -1,7 +1,8 @@
 """Install the real controllers of KServe and net-istio from a folder that the tester supplies.
 
 The folder has the programs `manager` and `router`, and `kserve.yaml` with KServe's manifests. Its
-subfolder `net-istio` has that project's program `controller` and its folder `config`.
+subfolder `net-istio` has that project's program `controller` and its folder `config`. The modules
+`kourier` and `flux` describe two further subfolders.
 """
 
 from __future__ import annotations
@@ -33,12 +34,13 @@ _FILES = ("manager", "router", "kserve.yaml", _NET_ISTIO, *_NET_ISTIO_MANIFESTS)
 _CONFIG = ("configmap", "inferenceservice-config", "-n", NAMESPACE)
 
 
-def find_folder() -> Path:
-    """Return the tester's folder. Raises UnavailableError."""
+def find_folder(*further: str) -> Path:
+    """Return the tester's folder, which must also have `further` files. Raises UnavailableError."""
     folder = Path(os.environ.get(VARIABLE, "")).absolute()
-    for name in _FILES:
+    names = (*_FILES, *further)
+    for name in names:
         if not (folder / name).is_file():
-            remedy = f"set {VARIABLE} to a folder with {', '.join(_FILES)}"
+            remedy = f"set {VARIABLE} to a folder with {', '.join(names)}"
             raise UnavailableError(f"{folder / name} does not exist", remedy)
     return folder
 
@@ -56,14 +58,14 @@ def list_images() -> dict[str, list[str]]:
 def install_net_istio(bed: Bed) -> None:
     """Install Knative's network layer for Istio, after both of them."""
     versions.record("net-istio", versions.describe_program(find_folder() / _NET_ISTIO))
-    manifests.apply(bed, (obj for name in _NET_ISTIO_MANIFESTS for obj in _load(name)))
+    manifests.apply(bed, (obj for name in _NET_ISTIO_MANIFESTS for obj in load(name)))
     manifests.wait_for_deployments(bed, knative.NAMESPACE)
 
 
 def install(bed: Bed, **ingress: Any) -> None:
     """Install with these `ingress` settings. KServe looks for other CRDs only at its start."""
     versions.record("KServe", versions.describe_program(find_folder() / "manager"))
-    objects = _load("kserve.yaml")
+    objects = load("kserve.yaml")
     bed.add_crds(_take(objects, "CustomResourceDefinition"))
     (deployment,) = _take(objects, "Deployment")
     _replace_cert_manager(objects, bed.folder / "kserve-certificates")
@@ -81,7 +83,8 @@ def configure(bed: Bed, **ingress: Any) -> None:
     bed.kubectl("patch", *_CONFIG, "--type=merge", "-p", json.dumps(patch))
 
 
-def _load(name: str) -> list[Object]:
+def load(name: str) -> list[Object]:
+    """Return the objects in a file of the tester's folder."""
     text = (find_folder() / name).read_text("utf-8")
     return list(filter(None, yaml.load_all(text, yaml.CSafeLoader)))
 

@@ -41,6 +41,7 @@ GROUPS = (
     Group("e2e", ("main/*",), needs.prepare_main),
     Group("e2e-kserve-history", ("history/test_history_kserve.py",), needs.prepare_kserve),
     Group("e2e-kserve", ("install/test_tutorial.py",), needs.prepare_kserve),
+    Group("e2e-kserve-kourier", ("install/test_kourier_and_flux.py",), needs.prepare_kourier),
     Group("e2e-kserve-rollouts", ("history/test_history_kserve_*",), needs.prepare_kserve),
     Group("e2e-kserve-upgrade", ("history/test_upgrade_kserve*",), needs.prepare_kserve),
     Group("e2e-chart", ("chart/*", "validation/*")),

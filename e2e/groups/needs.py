@@ -5,7 +5,7 @@ Every function raises UnavailableError if something is missing and cannot be bui
 
 from __future__ import annotations
 
-from e2e.addons import kserve
+from e2e.addons import flux, kourier, kserve
 from e2e.bed import go_modules, preparation, programs, releases
 from e2e.llama import files as llama_files
 from e2e.node.images import catalog as images
@@ -26,6 +26,12 @@ def prepare_main() -> None:
 def prepare_kserve() -> None:
     """Check for the real KServe first, so that its absence fails before a long build."""
     kserve.find_folder()
+    prepare_main()
+
+
+def prepare_kourier() -> None:
+    """Check for the real Kourier and Flux too."""
+    kserve.find_folder(*kourier.FILES, *flux.FILES)
     prepare_main()
 
 

@@ -1,4 +1,4 @@
-"""A cluster with the real KServe, Knative Serving, net-istio and istiod.
+"""A cluster with the real KServe, Knative Serving, and net-istio with istiod, or Kourier.
 
 No ingressctl runs in it until a test installs a release. As a program, it opens a shell.
 """
@@ -9,7 +9,7 @@ import json
 import sys
 
 from e2e import gateway_config, terminal
-from e2e.addons import chart, istio, knative, kserve, manifests
+from e2e.addons import chart, istio, knative, kourier, kserve, manifests
 from e2e.bed import gateways, go_modules, helm, prerequisites, versions
 from e2e.bed.bed import Bed
 from e2e.history.installations import Installation
@@ -45,9 +45,23 @@ def install(bed: Bed) -> None:
     _add_gateway(bed)
     kserve.install_net_istio(bed)
     kserve.install(bed, enableGatewayApi=True, kserveIngressGateway=GATEWAY)
+    versions.record("Istio", go_modules.ISTIO)
+    _finish(bed)
+
+
+def install_on_kourier(bed: Bed) -> None:
+    """Install KServe as it documents for Kourier, in a cluster that has none of Istio's CRDs."""
+    knative.install(bed, kourier.KNATIVE_CONFIG, _KNATIVE_CONFIG)
+    kourier.install(bed)
+    bed.kubectl("create", "namespace", kserve.NAMESPACE)
+    kserve.install(bed, disableIstioVirtualHost=True)
+    _finish(bed)
+
+
+def _finish(bed: Bed) -> None:
+    """Add the runtime of the tests' models, and record the versions that every variant has."""
     bed.apply(scenarios.RUNTIME)
     versions.record("Knative Serving", go_modules.KNATIVE_SERVING)
-    versions.record("Istio", go_modules.ISTIO)
     server = json.loads(bed.kubectl("get", "--raw=/version"))
     versions.record("Kubernetes", server["gitVersion"])
 
@@ -87,18 +101,23 @@ def _install_beside(bed: Bed) -> None:
 
 
 def main() -> int:
-    """Open a shell on a cluster with KServe `alone`, ingressctl `beside` it, or only `rollouts`."""
-    variants = {"alone": install, "beside": _install_beside, "rollouts": install}
+    """Open a shell with KServe `alone` or on `kourier`, ingressctl `beside` it, or `rollouts`."""
+    variants = {
+        "alone": install,
+        "beside": _install_beside,
+        "rollouts": install,
+        "kourier": install_on_kourier,
+    }
     name = " ".join(sys.argv[1:])
     selected = variants.get(name)
     if selected is None:
-        print("usage: python -m e2e.history.kserve_cluster alone|beside|rollouts", file=sys.stderr)
+        print(f"usage: python -m e2e.history.kserve_cluster {'|'.join(variants)}", file=sys.stderr)
         return 2
     try:
-        images = kserve.list_images()
+        images = kserve.list_images() | (kourier.list_images() if name == "kourier" else {})
     except prerequisites.UnavailableError as error:
         return prerequisites.report(error)
-    hint = "$GATEWAY is Istio's ingress gateway. The model format `echo` has a runtime."
+    hint = "$GATEWAY is the public gateway. The model format `echo` has a runtime."
     script = INSTALL_ROLLOUTS if name == "rollouts" else ""
     return shell.run("kserve-shell", selected, hint, images, script)
 

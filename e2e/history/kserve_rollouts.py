@@ -45,7 +45,9 @@ class Team:
     One that starts with "failing" fails 30% of its requests.
     """
 
-    def __init__(self, commands: Terminal, namespace: str) -> None:
+    def __init__(
+        self, commands: Terminal, namespace: str, host: str = "iris-{}.example.com"
+    ) -> None:
         self._commands, self.namespace = commands, namespace
         self.serving, self.plan = "v1", PLAN
         self.failing: list[str] = []
@@ -54,7 +56,7 @@ class Team:
         self.annotations: dict[str, str] = {}
         self.timeout_seconds = 300
         """The longest wait for a stage of the rollout."""
-        host = f"iris-{namespace}.example.com"
+        host = host.format(namespace)
         self.traffic = Traffic(
             manifests.LOAD_BALANCER, host, [self.serving], rate=RATE, backend_host=ANY_HOST
         )
@@ -120,6 +122,10 @@ class Team:
             "metadata": {"name": "iris", "annotations": annotations},
             "spec": self._build_spec(version),
         }
+        self.apply(manifest)
+
+    def apply(self, manifest: dict[str, Any]) -> None:
+        """Bring a manifest into the cluster."""
         self.kubectl(f"apply -f - <<< {shlex.quote(json.dumps(manifest))}")
 
     def ship(self, version: str, midway: Callable[[], object] | None = None) -> None:

@@ -24,6 +24,7 @@ COMPONENTS = ("predictor", *OPTIONAL_COMPONENTS)
 
 MODE_ANNOTATION = "serving.kserve.io/deploymentMode"
 STOP_ANNOTATION = "serving.kserve.io/stop"
+WORKERS_PATH = "spec.predictor.workerSpec"
 SOURCE_URI_ANNOTATION = "internal.serving.kserve.io/storage-initializer-sourceuri"
 """The URI of the model that a pod loads."""
 LEGACY_SUFFIX = "-default"

@@ -14,6 +14,7 @@ from urllib.parse import urlsplit
 from ingressctl.api.formats import field_paths
 from ingressctl.api.knative import ingresses
 from ingressctl.api.kserve.inferenceservices import KIND as INFERENCE_SERVICE
+from ingressctl.api.kserve.inferenceservices import WORKERS_PATH
 from ingressctl.api.kserve.rollouts import Progress
 from ingressctl.api.records import Record, replace
 from ingressctl.api.refs import (
@@ -68,7 +69,6 @@ from ingressctl.reconcile.admission import admission_review
 from ingressctl.reconcile.guard import approval
 from ingressctl.reconcile.pipeline import ReconcileResult
 from ingressctl.reconcile.resources import kind_names
-from ingressctl.sources.kserve.common import release_gaps
 
 STATUS = "status"
 DOMAIN_NOT_CLAIMED = "DomainAlreadyClaimed"
@@ -446,7 +446,7 @@ def _is_unreported_outage(finding: Finding, node: OwnerNode) -> bool:
 
     A revision is healthy without an activator. A manifest's workers are assumed to start.
     """
-    if finding.code == codes.RELEASE_LACKS_FEATURE and finding.path == release_gaps.WORKERS_PATH:
+    if finding.code == codes.RELEASE_LACKS_FEATURE and finding.path == WORKERS_PATH:
         return not uid_of(node.obj or {})
     return finding.code == codes.NO_ACTIVATOR_RUNNING
 

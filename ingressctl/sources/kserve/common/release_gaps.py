@@ -8,7 +8,7 @@ from typing import Any
 
 from ingressctl.api.formats.mappings import get_mapping, list_items
 from ingressctl.api.kserve import configmaps, inferenceservices, releases
-from ingressctl.api.kserve.inferenceservices import MODE_ANNOTATION, STOP_ANNOTATION
+from ingressctl.api.kserve.inferenceservices import MODE_ANNOTATION, STOP_ANNOTATION, WORKERS_PATH
 from ingressctl.api.kserve.known_settings import LATER_FIELDS
 from ingressctl.api.kserve.releases import Feature
 from ingressctl.api.records import replace
@@ -21,7 +21,6 @@ from ingressctl.finding_codes import codes
 _Path = tuple[str | int, ...]
 
 STOP_PATH = format_annotation_path(STOP_ANNOTATION)
-WORKERS_PATH = "spec.predictor.workerSpec"
 CANARY_PATH = "spec.canary"
 CANARY_REMEDY = "install ingressctl beside KServe, or use canaryTrafficPercent in Knative mode"
 

@@ -14,11 +14,12 @@ step waits while Envoy reports that no request is open.
 
 from __future__ import annotations
 
+import math
 from collections.abc import Iterator
 from datetime import datetime, timedelta
 
 from ingressctl.api.formats.timestamps import format_timestamp
-from ingressctl.api.kserve.gate_tallies import Sample
+from ingressctl.api.kserve.gate_tallies import Backlog, Sample
 from ingressctl.api.kserve.rollout_plans import DEFAULT_WINDOW, Gate
 from ingressctl.api.kserve.rollouts import Progress, RolloutState
 from ingressctl.api.records import replace
@@ -41,9 +42,12 @@ def add_to_sample(state: RolloutState, check: GateCheck, counted: Progress) -> P
     if new > SURGE * sample.requests:
         sample = replace(sample, since=before.checked_at)
     sample = replace(sample, requests=sample.requests + new)
-    is_filling = check.time <= _get_first_timeout(state, check, sample) + state.plan.interval / 2
-    if readings[0].backlog and (is_filling or sample.backlog is None):
-        sample = replace(sample, backlog=readings[0].backlog, backlog_at=sample.requests)
+    if backlog := readings[0].backlog:
+        is_growing = backlog.unanswered > sample.unanswered
+        sample = replace(sample, unanswered=backlog.unanswered, is_growing=is_growing)
+        filled_at = _get_first_timeout(state, check, sample) + state.plan.interval / 2
+        if check.time <= filled_at or sample.backlog is None:
+            sample = replace(sample, backlog=backlog, backlog_at=sample.requests)
     return replace(counted, sample=sample)
 
 
@@ -52,7 +56,7 @@ def find_wait(state: RolloutState, check: GateCheck) -> str:
     progress = state.progress
     if check.is_idle or not state.request_timeout:
         return ""
-    if lost := _describe_hidden(state, check):
+    if lost := _describe_backlog(state, check):
         return lost
     is_first = not had_traffic(state)
     if not is_first and progress.step < len(state.plan.steps):
@@ -93,24 +97,34 @@ def _is_diluted(state: RolloutState, check: GateCheck, covered: timedelta) -> bo
     return False
 
 
-def _describe_hidden(state: RolloutState, check: GateCheck) -> str:
-    """Report requests that seem to be abandoned, although open streams hide the proof.
-
-    Once the first timeout has passed, a healthy model's backlog only wavers: slow requests move
-    one of its numbers, and streams the other. An abandoned request raises both.
-    """
-    sample = state.progress.sample
+def _describe_backlog(state: RolloutState, check: GateCheck) -> str:
+    """Report requests that pile up at Envoy, although no counter proves that they have failed."""
+    sample = state.progress.sample or Sample()
     for gate, reading in _list_readings(state, check):
-        if sample and sample.backlog and reading.backlog:
-            rise = reading.backlog - sample.backlog
-            lost = min(rise.unanswered, rise.unaccounted)
-            total = sample.requests - sample.backlog_at + lost
-            if lost > max(0, gate_evidence.get_limit(gate) * total):
-                return (
-                    f"gate {gate.title}: about {lost:,} of {total:,} requests got no response; "
-                    "waiting for more requests"
-                )
+        lost = _estimate_lost(sample, reading.backlog)
+        total = sample.requests - sample.backlog_at + lost
+        if lost > gate_evidence.get_limit(gate) * total:
+            return (
+                f"gate {gate.title}: about {lost:,} of {total:,} requests got no response; "
+                "waiting for more requests"
+            )
     return ""
+
+
+def _estimate_lost(sample: Sample, backlog: Backlog | None) -> int:
+    """Once the first timeout has passed, a healthy model's backlog only wavers.
+
+    Slow requests move one of its numbers, and streams the other. An abandoned request raises both,
+    which shows it even among open streams. On a route without a timeout, hanging requests stay
+    open instead, and raise the first number at every check, by more than chance does.
+    """
+    if sample.backlog is None or backlog is None:
+        return 0
+    rise = backlog - sample.backlog
+    abandoned = min(rise.unanswered, rise.unaccounted)
+    chance = round(2 * math.sqrt(sample.backlog.active))
+    hanging = rise.unanswered - chance if sample.is_growing else 0
+    return max(0, abandoned, hanging)
 
 
 def _list_readings(state: RolloutState, check: GateCheck) -> Iterator[tuple[Gate, Reading]]:

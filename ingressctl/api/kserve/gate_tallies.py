@@ -38,6 +38,11 @@ class Backlog(msgspec.Struct, frozen=True, array_like=True):
     unaccounted: int = 0
     """That number minus the requests in progress, which include the open streams."""
 
+    @property
+    def active(self) -> int:
+        """The requests in progress."""
+        return max(0, self.unanswered - self.unaccounted)
+
     def __add__(self, other: Backlog) -> Backlog:
         return Backlog(self.unanswered + other.unanswered, self.unaccounted + other.unaccounted)
 
@@ -55,6 +60,10 @@ class Sample(msgspec.Struct, frozen=True, omit_defaults=True, rename="camel"):
     """The backlog once the slowest requests have had time to end."""
     backlog_at: int = 0
     """The value that `requests` had then."""
+    unanswered: int = 0
+    """That number of the backlog at the latest check."""
+    is_growing: bool = False
+    """Whether that check found it higher than the one before."""
 
 
 class VersionTally(msgspec.Struct, frozen=True, omit_defaults=True):

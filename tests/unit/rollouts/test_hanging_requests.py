@@ -1,5 +1,7 @@
 """Whole rollouts of models whose requests stay open, on both sources."""
 
+import math
+
 import pytest
 
 from benchmarks.gate_odds import HANGING_ROWS, SOURCES, Rollout
@@ -29,6 +31,15 @@ def test_the_wait_for_timeouts_begins_with_the_traffic(source):
     scenario = HANGING_ROWS["hang_10_knative"].scenario
     progress = LateRollout(scenario, 0, 1, 30, source).run()
     assert (progress.phase, progress.step) == ("RolledBack", 1)
+
+
+@pytest.mark.parametrize("source", SOURCES)
+def test_requests_that_never_end_keep_the_first_step_on_envoy(source):
+    """That happens on a route without a timeout, if clients wait."""
+    scenario = HANGING_ROWS["hang_50_envoy"].scenario._replace(canary=0.1, hang=math.inf)
+    progress = Rollout(scenario, 50, 1, 30, source).run(900)
+    assert (progress.phase, progress.step) == ("Progressing", 1)
+    assert "requests got no response" in progress.message
 
 
 @pytest.mark.parametrize("source", SOURCES)

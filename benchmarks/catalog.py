@@ -326,6 +326,7 @@ BENCHMARKS = (
             ("mb", "probe, 1,000 services: peak memory", "MB", "< 300"),
         ),
         runs=1,
+        # An absolute time depends on the machine. A miss still fails if the release is faster.
         goals=("seconds",),
     ),
     Benchmark(

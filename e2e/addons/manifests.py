@@ -12,7 +12,8 @@ from e2e.bed.bed import Bed
 Object = dict[str, Any]
 
 ROLLOUT_SECONDS = 600
-"""The default progress deadline of a Deployment. The real node also pulls images in that time."""
+"""The default progress deadline of a Deployment, before which Kubernetes reports no failure either.
+On a busy machine, the real node needs over four minutes to pull the images."""
 LOAD_BALANCER = "10.96.0.100"
 """The external IP of the public gateway. The node forwards only addresses of the Service range."""
 

@@ -118,7 +118,8 @@ def summarize(answer: Hop | NoRoute, ignored_headers: tuple[str, ...] = ()) -> A
 
 
 def is_same(expected: Hop | NoRoute, got: Hop | NoRoute, provider: str) -> bool:
-    """No finding reports the default headers of a provider that cannot set any."""
+    """A provider that cannot set headers lacks the default ones. No user asks for them, so no
+    finding reports that loss."""
     ignored = () if "set-headers" in PROVIDERS[provider].capabilities else DEFAULT_HEADERS
     return summarize(expected, ignored) == summarize(got, ignored)
 

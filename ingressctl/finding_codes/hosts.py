@@ -695,8 +695,7 @@ ISTIO_ROUTE_OVER_OTHER_LAYER = define(
     "IC2511",
     "warning",
     "VirtualService in front of another network layer",
-    "the VirtualService forwards to Istio's local gateway {host}, where Knative programs no routes "
-    "with the ingress class {layer}, so the service's own hosts do not answer",
+    "{cause}, so the service's own hosts do not answer",
     "{remedy}",
 )
 """Cause: In Knative mode, a service's VirtualService forwards requests to Istio's local gateway.

@@ -97,3 +97,14 @@ def test_probe_names_kouriers_service():
     address = Address("192.0.2.1", (gateway,), service=service)
     assert address.title == "gateway kourier-system/kourier at 192.0.2.1"
     assert address.has_gateway("kourier-system/kourier")
+
+
+def test_a_published_host_without_a_route_is_not_blamed_on_istio(api, tmp_path):
+    """KServe publishes it unless disableIstioVirtualHost is set, even without Istio's CRDs."""
+    stored = (objects.config(), *CONFIG[1:], KSERVE)
+    api.manifests += (apply_merge_patch(obj, {"metadata": {"uid": "1"}}) for obj in stored)
+    api.groups += ("serving.knative.dev", "networking.internal.knative.dev")
+    flags = ("-f-", "--kubeconfig", api.kubeconfig(tmp_path / "config"))
+    result = run("check", *flags, stdin=json.dumps(SERVICE).encode())
+    assert "Knative's ingress class kourier routes only the hosts of the components" in result.out
+    assert "istio" not in result.out.replace("disableIstioVirtualHost", "").lower()

@@ -8,7 +8,7 @@ from ingressctl.api.kserve import configmaps
 from ingressctl.api.refs import Ref, annotations_of, is_alias
 from ingressctl.core import naming, remedies
 from ingressctl.core.installed import find_traits
-from ingressctl.core.kinds import CONFIG_MAP, KNATIVE_SERVICE, SERVICE
+from ingressctl.core.kinds import CONFIG_MAP, KNATIVE_SERVICE, SERVICE, VIRTUAL_SERVICE
 from ingressctl.core.model import External, RewriteHost, Service, SetHeaders, WeightedBackend
 from ingressctl.core.provider import Traits
 from ingressctl.core.results.outcome import Finding
@@ -124,19 +124,22 @@ def _check_network_layer(context: CheckContext) -> Iterator[Finding]:
         ):  # its Gateway may be behind the same Service
             unserved -= _list_local_services(selected, reader)
         if target.host in unserved:
-            layer = selected.partition(".")[0]
-            remedy = remedies.offer(
-                context.settings.controller,
-                *remedies.WAYS_TO_LEAVE_ROUTES_TO_KNATIVE,
-                "use the class istio",
-            )
-            yield Finding.of(
-                codes.ISTIO_ROUTE_OVER_OTHER_LAYER,
-                owner,
-                host=target.host,
-                layer=layer,
-                remedy=remedy,
-            )
+            yield _report_other_layer(owner, target.host, selected.partition(".")[0], reader)
+
+
+def _report_other_layer(owner: Ref, host: str, layer: str, reader: Reader) -> Finding:
+    """Without Istio's CRDs, the VirtualService that is predicted is never written."""
+    ways: list[remedies.Remedy | str] = [*remedies.WAYS_TO_LEAVE_ROUTES_TO_KNATIVE]
+    if VIRTUAL_SERVICE in reader.settings.absent:
+        cause = f"Knative's ingress class {layer} routes only the hosts of the components"
+    else:
+        cause = (
+            f"the VirtualService forwards to Istio's local gateway {host}, where Knative programs "
+            f"no routes with the ingress class {layer}"
+        )
+        ways.append("use the class istio")
+    remedy = remedies.offer(reader.settings.controller, *ways)
+    return Finding.of(codes.ISTIO_ROUTE_OVER_OTHER_LAYER, owner, cause=cause, remedy=remedy)
 
 
 def _list_local_services(ingress_class: str, reader: Reader) -> set[str]:

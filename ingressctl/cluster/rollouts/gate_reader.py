@@ -154,7 +154,8 @@ class GateReader:
             result = gate_checks.add_evidence(gate, result, state, *counters)
             if gate.metric:
                 seconds = gate_checks.get_window(gate, state, now)
-                if gap := await self._find_gap(namespace, state.series, seconds, [gate]):
+                both = (*state.series, *state.stable_series)
+                if gap := await self._find_gap(namespace, both, seconds, [gate]):
                     return gate_checks.withhold_pass(gate, result, gap)
         except prometheus.PrometheusError as error:
             return GateResult("inconclusive", f"gate {gate.title}: {error}"[:MAX_ERROR_LENGTH])

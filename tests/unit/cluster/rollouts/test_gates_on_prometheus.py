@@ -284,6 +284,13 @@ async def test_no_gate_passes_on_a_part_of_the_series(url, held, backend, plan, 
     assert message in result.message
 
 
+async def test_a_pod_that_was_lost_before_the_canarys_first_request_is_missed_too(url):
+    canary, stable = ((SELECTORS["istio"](name),) for name in ("outcome-0", "half-read"))
+    state = replace(build_state(), series=canary, stable_series=stable)
+    (result,) = (await check_at(url, state, START + timedelta(seconds=280))).results
+    assert result.verdict == "unproven"
+
+
 @pytest.mark.parametrize(
     ("backend", "probed_until", "verdict"),
     [("probed", 45, "quiet"), ("outcome-0", 45, "passed"), ("outcome-0", 260, "unproven")],

@@ -2,10 +2,12 @@
 
     verdicts       which state the manifest's model is in: new, accepted or rejected
     sizing         each version's pods and share, from its `pools`, the `need` and the `exchange`
-    step_machine   whether a rollout waits, checks its gates, advances or rolls back
+    step_machine   whether a rollout waits, checks its gates, advances or rolls back,
+                   and how long it waits for `hanging_requests`
     gate_checks    what a gate asks for, and how a check counts toward the plan's limits
     gate_evidence  whether the requests behind a failed gate are more than chance
-    gateway_counts the requests in a gate's window, from readings of the gateway's pods
+    gateway_counts the requests in a gate's window, from a `pod_counter` for each gateway pod
+    request_totals a gate's value and bad requests, from the counts of either source
 
 A reconcile calls the first two from `sources.kserve.rollouts`, whose adapters observe pods, route
 a share and set sizes. `cluster.rollouts.driver` then calls the step machine, and stores the result.

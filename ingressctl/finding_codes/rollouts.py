@@ -376,10 +376,10 @@ EDIT_REACHES_REJECTED_MODEL = define(
     "revert the model in the same change",
 )
 """Cause: The edited component or canary has a model that was rolled back. In Knative mode, the
-manifest no longer describes the revision that serves, so no edit can change that one.
+manifest no longer describes the revision that serves, so an edit does not change that one.
 
-Example: A model fails its comparison. The next commit raises `minReplicas`, and the new pods get no
-requests.
+Example: A model fails its comparison. The next commit raises the memory limit, and the pods that
+serve keep the old one. Only `minReplicas` and `maxReplicas` reach them.
 
 Fix: Put the model that serves back in the manifest. That needs no rollout.
 """
@@ -529,17 +529,17 @@ ROLLOUT_LACKS_PODS = define(
     "warning",
     "rollout waits for pods",
     "the rollout of {canary} has had {share}% of the traffic since {since}: {problem}",
-    "remove that cause, and the rollout continues; the Events of the pods and ReplicaSets have "
-    "the details",
+    "remove that cause, and the rollout continues; where only room is missing, maxSurge in the "
+    "plan lets the stable version give up pods",
 )
 """Cause: A rollout or its rollback has waited for pods for over 15 minutes, with no move of
 traffic. ingressctl never takes a service below the pods that it needs, so the wait has no end.
 
 Example: The stable version has given up a pod, and another team's pod has taken the node.
 
-Fix: Do what the message names, such as raising the quota or adding a node. To give up instead,
-revert the model. If a Knative-mode service can never have one more pod, the last resort is to add
-`skip: REASON` to the plan and delete the stable Revision, which interrupts the service.
+Fix: Do what the message names, such as raising the quota or adding a node. The Events of the pods
+and ReplicaSets have the details. To give up instead, revert the model. If the service can never
+have one more pod, set `maxSurge: 0` in its plan.
 """
 
 MAX_SURGE_IGNORED = define(
@@ -590,6 +590,39 @@ Example: A rollout has succeeded under a full quota, and a commit moves its `sto
 
 Fix: Add room until the promotion has ended. Or let that change give the predictor the canary's name
 too, if no pod calls the predictor's Service by its old name. The next canary needs another name.
+"""
+
+ROLLOUT_OUTAGE = define(
+    "IC7227",
+    "warning",
+    "rollout stops a pod first",
+    "the plan has maxSurge: 0, so the service is {cost} while the model loads",
+    "apply this change when the service can afford that, or add room for a pod and remove maxSurge",
+)
+"""Cause: With `maxSurge: 0`, a stable pod stops before the new version's pod starts. A rollback
+takes a second load. In Standard mode, a promotion of an only pod takes one too, and until then only
+requests that pass the split find a pod.
+
+Example: A service has one GPU, and a commit changes its `storageUri`.
+
+Fix: None is needed if the outage is acceptable. The status and the Events `RolloutOutageStarted`
+and `RolloutOutageEnded` say when it begins and ends.
+"""
+
+STEPS_CANNOT_SPLIT = define(
+    "IC7228",
+    "warning",
+    "one pod cannot split traffic",
+    "with maxSurge: 0 and one pod, only one version runs, so the canary gets all traffic in the "
+    "steps of {weights}",
+    "use one step of 100 with the pause that the gates need; the comparison runs before it",
+)
+"""Cause: The stable version has stopped before the canary starts, so there is nothing to split. The
+steps still pause, and the gates still judge them. It is `info` if the service can have more pods.
+
+Example: A plan with the steps 10, 50 and 100 is used for a service with `maxReplicas: 1`.
+
+Fix: Replace the steps with one of 100.
 """
 
 GATE_MISSES_GRPC_ERRORS = define(

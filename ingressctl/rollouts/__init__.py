@@ -2,6 +2,7 @@
 
     verdicts       which state the manifest's model is in: new, accepted or rejected
     sizing         each version's pods and share, from its `pools`, the `need` and the `exchange`
+    last_pod       the exchange of a service's only pod
     step_machine   whether a rollout waits, checks its gates, advances or rolls back,
                    and how long it waits for `hanging_requests`
     gate_checks    what a gate asks for, and how a check counts toward the plan's limits
@@ -17,6 +18,7 @@ The stored formats are in `api.kserve`: the plan, the progress and the record of
     weight    the percentage that a step asks for; the *share* is the one that is served
     need      the number of pods that all of a service's traffic takes
     exchange  giving up stable pods one by one, to make room for the canary's
+    rest      the time in which a rollout stands still, and leaves the sizes to the autoscalers
     held      kept at 0% before the first step
     accepted  a model that has passed the plan or skipped it, so that a return takes no steps
     follower  a transformer or explainer, which is released together with the model

@@ -1,67 +1,185 @@
-"""Decide when the stable version gives up pods to the canary, and bound what a wrong guess costs.
+"""Pass pods from one version to the other, where there is no room for both at full size.
 
-Nobody knows how much room a cluster has: others take what is freed, and nodes arrive later. So an
-exchange gives up only a pod whose traffic has moved to a ready pod of the other version. With a
-need of 4 and room for 5, a step to 100 goes like this, and a rollback the other way:
+Nobody knows how much room a cluster has: others take what is freed, and nodes arrive later. So the
+*giver* gives up only a pod whose traffic has moved to a ready pod of the *taker*. With a need of 4
+and room for 5, a step to 100 goes like this, and a rollback the other way:
 
     stable pods     4     3     2     1
     canary pods     1     2     3     4
     canary's share  25%   50%   75%   100%
 
-If the canary never gets the freed room, the exchange stops with the need still served.
+If the taker never gets the freed room, the exchange stops with the need still served.
+`maxSurge: 0` is the same exchange for one pod less, so that the need's last pod is the spare one.
 """
 
 from __future__ import annotations
 
-from datetime import datetime
+from datetime import datetime, timedelta
 
 from ingressctl.api.formats.timestamps import format_timestamp
 from ingressctl.api.kserve.rollout_sizes import Exchange, Handover, Scale, Size
 from ingressctl.api.kserve.rollout_waits import LONG_WAIT, Lack
 from ingressctl.api.records import replace
 from ingressctl.api.traffic import FULL_PERCENT
-from ingressctl.rollouts.pools import Pool, Split
+from ingressctl.rollouts.pools import Pool, Split, count_part
+
+STOP_TIME = timedelta(minutes=5)
+"""How long a pod may take to terminate. It is Knative's default for the longest request."""
+BY_PLAN = Exchange("the plan sets maxSurge", surge=0)
 
 
-def is_allowed(split: Split, size: Size) -> bool:
-    """Return whether the stable version may ever shrink."""
-    is_forbidden = split.max_surge and split.max_surge.count_pods(size.needed) >= size.needed
-    return split.can_scale and not (is_forbidden or split.is_atomic)
+def count_carriers(split: Split, size: Size) -> int:
+    """Return the pods that must be ready at every moment."""
+    return max(size.needed - 1, 1) if split.has_no_spare else size.needed
+
+
+def is_forbidden(split: Split, size: Size) -> bool:
+    """Return whether the plan says that the stable version never shrinks."""
+    return bool(split.max_surge and split.max_surge.count_pods(size.needed) >= size.needed)
 
 
 def update(split: Split, size: Size, now: datetime) -> Size:
-    """Start an exchange that is due, or record that a running one has less room than it had."""
-    canary = split.canary
-    if not is_allowed(split, size):
-        return replace(size, exchange_at=None, exchange=Exchange(), unschedulable_since=None)
-    is_short = canary.placed < size.wanted and not split.is_returning
-    is_stale = size.exchange_at and canary.placed >= canary.desired  # it no longer asks
-    shortage = canary.shortage if is_short and not is_stale else None
-    is_pending = shortage is not None and shortage.lack is Lack.NODE
-    since = (size.unschedulable_since or now) if is_pending else None
-    size = replace(size, unschedulable_since=since)
-    if not (is_short and canary.placed):
-        return size  # without a first pod, nothing can move
-    if shortage and (shortage.lack is Lack.QUOTA or (since and now >= since + LONG_WAIT)):
-        placed = min(split.stable.placed, size.needed) + canary.placed + split.retired
-        exchange = Exchange(shortage.message, max(placed - size.needed, 1), is_pending)
-        size = replace(size, unschedulable_since=since and now)
-    elif split.max_surge and split.max_surge.count_pods(size.needed) < size.wanted:
-        exchange = size.exchange if size.exchange_at else Exchange("the plan sets maxSurge", 0)
-    else:
+    """Start an exchange that is due, or end one whose cause has gone."""
+    if not _is_possible(split, size):
+        return replace(_end(size), unschedulable_since=None)
+    size = _time_pending_pods(split, size, now)
+    if split.is_returning:
         return size
-    return replace(size, exchange_at=size.exchange_at or now, exchange=exchange)
+    if exchange := _find_cause(split, size, now):
+        started = size.exchange_at or now
+        return replace(size, exchange_at=started, exchange=exchange, unschedulable_since=None)
+    return _end(size) if size.exchange_at and _has_room_again(split, size) else size
+
+
+def _is_possible(split: Split, size: Size) -> bool:
+    return split.can_scale and not (split.is_atomic or is_forbidden(split, size))
+
+
+def _end(size: Size) -> Size:
+    handover = size.handover if size.handover and size.handover.is_canary else None
+    return replace(size, exchange_at=None, exchange=Exchange(), handover=handover)
+
+
+def _find_lack(split: Split, size: Size) -> Lack | None:
+    """A refusal stays in the status for a while after the canary has stopped asking."""
+    canary = split.canary
+    is_withdrawn = size.exchange_at and canary.placed >= canary.desired
+    if canary.placed >= size.wanted or is_withdrawn or split.is_returning:
+        return None
+    return canary.shortage.lack if canary.shortage else None
+
+
+def _time_pending_pods(split: Split, size: Size, now: datetime) -> Size:
+    is_pending = _find_lack(split, size) is Lack.NODE
+    since = (size.unschedulable_since or now) if is_pending else None
+    return replace(size, unschedulable_since=since)
+
+
+def _find_cause(split: Split, size: Size, now: datetime) -> Exchange | None:
+    """Return the exchange that starts now, or the running one with the room that is left."""
+    canary, shortage = split.canary, split.canary.shortage
+    if split.has_no_spare:
+        return BY_PLAN
+    if not canary.placed:
+        return None  # without a first pod, nothing can move
+    spare = max(_count_placed(split, size) - size.needed, 1)
+    if shortage and _find_lack(split, size) is Lack.QUOTA:
+        return Exchange(shortage.message, spare, false_room=split.room)
+    if shortage and size.unschedulable_since and now >= size.unschedulable_since + LONG_WAIT:
+        return Exchange(shortage.message, spare, keeps_pending=True)
+    if size.exchange_at:
+        return None
+    if split.max_surge and split.max_surge.count_pods(size.needed) < size.wanted:
+        return BY_PLAN
+    if split.room == 0 and _is_pausing(split) and _count_fair(split, size) < split.stable.placed:
+        return Exchange("the quota has no room for another pod", spare, false_room=0)
+    return None
+
+
+def _has_room_again(split: Split, size: Size) -> bool:
+    exchange = size.exchange
+    if not exchange.surge:
+        return not split.max_surge
+    if split.canary.shortage:
+        return False
+    if _count_placed(split, size) > size.needed + exchange.surge:
+        return exchange.keeps_pending  # nodes have arrived
+    if exchange.false_room is None:
+        return False
+    # A quota can show a freed pod before the pod's own deletion is seen.
+    given_up = max(size.missing, size.needed - size.handover.pods if size.handover else 0)
+    missing = given_up + max(size.wanted - split.canary.placed, 0)
+    return split.room is None or split.room - exchange.false_room > missing
+
+
+def _count_placed(split: Split, size: Size) -> int:
+    return min(split.stable.placed, size.needed) + split.canary.placed + split.retired
+
+
+def _is_pausing(split: Split) -> bool:
+    return 0 < split.weight == split.moved and not split.is_promoting
 
 
 def _is_under_quota(size: Size) -> bool:
     return bool(size.exchange_at and size.exchange.surge) and not size.exchange.keeps_pending
 
 
-def scale_taker(size: Size, taker: Pool, pods: int, *, is_handing_over: bool) -> Scale:
-    """Return the scale of the version that gets the room. Its autoscaler must not ask early."""
-    if is_handing_over and _is_under_quota(size):
-        return Scale(max(pods, taker.placed), is_capped=True)
-    return Scale(pods)
+def _count_planned_spare(split: Split, size: Size) -> int:
+    """Return the pods above the carriers that `maxSurge` allows, or 0 if the plan has none."""
+    return max(split.max_surge.count_pods(size.needed), 1) if split.max_surge else 0
+
+
+def _count_fair(split: Split, size: Size) -> int:
+    """Return the pods that the giver's remaining share takes. It keeps one to return to."""
+    return max(count_part(count_carriers(split, size), FULL_PERCENT - split.moved), 1)
+
+
+def count_kept(split: Split, size: Size) -> int:
+    """Return the giver's size for now: enough for its share, and no less than the taker needs."""
+    fair, carriers = _count_fair(split, size), count_carriers(split, size)
+    if split.is_returning:
+        return fair
+    planned, canary = _count_planned_spare(split, size), split.canary
+    if size.exchange.keeps_pending and not (planned or canary.shortage):  # no pod waits for room
+        return max(fair, size.handover.pods if size.handover else carriers)
+    spare = min(filter(None, (size.exchange.surge, planned)), default=1)
+    next_size = min(max(size.wanted, 1), canary.ready + (spare if planned else 1))
+    if _is_under_quota(size) and _is_pausing(split):
+        spare -= 1  # KServe can apply no edit, and reports Ready=False, while the quota is full
+    return min(max(fair, carriers + spare - next_size), carriers)
+
+
+def hand_over(split: Split, size: Size, pods: int, now: datetime) -> tuple[Size, bool]:
+    """Record that the giver must shrink to `pods`, and return whether it is capped.
+
+    Under load, an autoscaler keeps a pod below any minimum, or takes it back until it has seen the
+    lower share for one window. A longer cap would hide a load that rises.
+    """
+    giver, taker, goal = split.stable, split.canary, size.wanted
+    if split.is_returning:
+        giver, taker, goal = split.canary, split.stable, size.needed
+    handover, is_over = size.handover, giver.placed > pods
+    if handover is None or handover.is_canary != split.is_returning:
+        handover = Handover(size.needed, split.is_returning, freed_at=now)
+    is_retaken = handover.freed_at and now >= handover.freed_at + LONG_WAIT and is_over
+    has_no_deadline = not (handover.freed_at or handover.capped_until)  # as 0.11.0 stored it
+    if pods > handover.pods:  # the need has risen
+        handover = Handover(pods, split.is_returning, freed_at=now)
+    elif pods < handover.pods or has_no_deadline or (is_retaken and taker.placed < goal):
+        handover = Handover(pods, split.is_returning, capped_until=now + STOP_TIME + split.window)
+    if handover.capped_until and not (handover.freed_at or is_over):
+        capped_until = min(handover.capped_until, now + split.window)
+        handover = replace(handover, freed_at=now, capped_until=capped_until)
+    is_capped = handover.capped_until is not None and now < handover.capped_until
+    return replace(size, handover=handover), is_capped
+
+
+def count_held(size: Size, giver: Pool) -> int:
+    """Return the room that the giver holds. A pod that its autoscaler has taken back is its own."""
+    handover = size.handover
+    if handover is None:
+        return giver.placed
+    return handover.pods if handover.freed_at else max(giver.placed, handover.pods)
 
 
 def limit_growth(split: Split, size: Size, pods: int, own: Pool, others: int) -> int:
@@ -70,77 +188,51 @@ def limit_growth(split: Split, size: Size, pods: int, own: Pool, others: int) ->
     Under a quota, a pod is asked for only once another has gone. A refused one would make Knative
     stop updating the Route, and its ReplicaSet would retry ever more rarely.
     """
-    free = size.needed - min(others, size.needed)
-    if split.max_surge:
-        pods = min(pods, max(free + split.max_surge.count_pods(size.needed), own.ready))
+    carriers = count_carriers(split, size)
+    free = carriers - min(others, size.needed)
+    if planned := _count_planned_spare(split, size):
+        pods = min(pods, max(free + planned, own.ready))
     if _is_under_quota(size):
         pods = min(pods, max(free + size.exchange.surge - split.retired, own.ready))
     return max(pods, 1)
 
 
-def count_kept(split: Split, size: Size) -> int:
-    """Return the pods that the stable version keeps for now. Only `maxSurge` moves several."""
-    needed, canary, exchange = size.needed, split.canary, size.exchange
-    allowed = split.max_surge.count_pods(needed) if split.max_surge else 0
-    surge = min(filter(None, (exchange.surge, allowed)), default=1)
-    taken_over = min(canary.ready, needed * split.moved // FULL_PERCENT)
-    at_a_time = surge if allowed else 1
-    kept = needed - min(taken_over, size.wanted - surge, canary.ready + at_a_time - surge)
-    if exchange.keeps_pending and not allowed and not canary.shortage:  # nodes have arrived
-        given = size.handover if size.handover and not size.handover.is_canary else None
-        kept = max(kept, given.pods if given else needed)
-    return max(min(kept, needed), 1)
+def scale_taker(split: Split, size: Size, taker: Pool, pods: int, *, is_waiting: bool) -> Scale:
+    """Return the taker's scale. While it waits for room, its autoscaler must not ask early."""
+    if is_waiting and (_is_under_quota(size) or (split.has_no_spare and split.room is not None)):
+        return Scale(max(pods, taker.placed), is_capped=True)
+    return Scale(pods)
 
 
-def hand_over(split: Split, size: Size, pods: int, now: datetime) -> tuple[Size, datetime | None]:
-    """Record that the version whose traffic leaves must shrink to `pods`, and when its cap ends.
-
-    Under load, an autoscaler keeps a pod below any minimum, or takes it back until it has seen the
-    lower share for one window. A longer cap would hide a load that rises.
-    """
-    giver, taker, goal = split.stable, split.canary, size.wanted
-    if split.is_returning:
-        giver, taker, goal = split.canary, split.stable, size.needed
-    is_over, handover = giver.placed > pods, size.handover
-    if not (handover and handover.is_canary == split.is_returning):
-        handover = Handover(size.needed, split.is_returning, now - split.window)
-    if pods < handover.pods:
-        handover = replace(handover, pods=pods, freed_at=None if is_over else now)
-    elif pods > handover.pods:
-        handover = replace(handover, pods=pods, freed_at=now - split.window)
-    elif handover.freed_at is None and not is_over:
-        handover = replace(handover, freed_at=now)
-    elif handover.freed_at and is_over and taker.placed < goal:  # the autoscaler took it back
-        is_due = now >= handover.freed_at + LONG_WAIT
-        handover = replace(handover, freed_at=None) if is_due else handover
-    ends_at = (handover.freed_at or now) + split.window
-    return replace(size, handover=handover), ends_at if now < ends_at else None
-
-
-def count_held(size: Size, giver: Pool) -> int:
-    """Return the room that the giving version holds. A pod that it has taken back is its own."""
-    handover = size.handover
-    if handover is None:
-        return giver.placed
-    return handover.pods if handover.freed_at else max(giver.placed, handover.pods)
+def is_freeing_pod(size: Size) -> bool:
+    """Return whether the room for the next pod is on its way."""
+    return bool(size.exchange_at and size.handover and not size.handover.freed_at)
 
 
 def explain(split: Split, size: Size) -> str:
     """Return why the canary lacks pods and what to do, or "" if they are only starting."""
     shortage = split.canary.shortage
-    if shortage is None:
-        cause = f"they replace stable pods as those go, because {size.exchange.cause}"
-        return cause if size.exchange_at else ""
+    if shortage is None or (shortage.lacks_room and is_freeing_pod(size)):
+        return _explain_handover(split, size) if size.exchange_at else ""
     text = str(shortage)
-    if not shortage.is_capacity:
+    if stuck := split.stable.terminating:
+        return f"{text}, or free pod {stuck}, which does not terminate"
+    if not shortage.lacks_room:
         return text
     if size.exchange_at:
         return f"{text}; the stable version gives up a pod only once the canary has a spare one"
     if split.is_atomic:
         return f"{text}, or lower the service's replicas; the components must switch together"
-    if not is_allowed(split, size):
+    if is_forbidden(split, size):
         return f"{text}, or lower maxSurge so that the stable version gives up pods"
     if size.unschedulable_since:
         start = format_timestamp(size.unschedulable_since + LONG_WAIT)
         return f"{text}; the stable version gives up pods from {start}, or at once with maxSurge: 1"
+    return f"{text}, or set maxSurge: 1 so that the stable version gives up pods"
+
+
+def _explain_handover(split: Split, size: Size) -> str:
+    text = f"they replace stable pods as those go, because {size.exchange.cause}"
+    if _is_under_quota(size) and split.canary.placed <= split.canary.ready:
+        return f"{text}; if they do not, {Lack.QUOTA.value}"
     return text

@@ -1,8 +1,11 @@
-"""Measure a service's need from its autoscalers. Lack of room never lowers it.
+"""Estimate a service's need, the pods that all its traffic takes, from its autoscalers.
 
-A size that the rollout has asked for says nothing about load. So the need only rises while a
-rollout moves. Once it has stood still for `LONG_WAIT`, its minima *expire*, and the need follows
-the autoscalers in both directions.
+An autoscaler that wants 5 pods for 50% of the traffic shows that all of it takes 9 or 10.
+
+While traffic moves, the need only rises, because the rollout's own minima hide a falling load. It
+takes the lower figure, since every version with traffic keeps its autoscaler, which corrects that.
+In a rest both autoscalers are free, so the need takes the higher figure, in both directions.
+Lack of room never lowers it.
 """
 
 from __future__ import annotations
@@ -10,64 +13,95 @@ from __future__ import annotations
 from datetime import datetime
 
 from ingressctl.api.kserve.rollout_sizes import Size
-from ingressctl.api.kserve.rollout_waits import LONG_WAIT
+from ingressctl.api.records import replace
 from ingressctl.api.traffic import FULL_PERCENT
 from ingressctl.rollouts.pools import Pool, Split, divide_up
 
 
-def find_expiry(split: Split, stored: Size) -> datetime | None:
-    """Return when the minima expire. A stable version that has never shrunk keeps its size."""
-    may_be_stuck = split.is_returning or stored.exchange_at
-    since = split.short_since if may_be_stuck else None
-    if since and stored.exchange_at:  # the wait for a node, before the exchange, does not count
-        since = max(since, stored.exchange_at)
-    if split.served == split.weight:
-        since = split.paused_since
-    return since + LONG_WAIT if since else None
+def measure(split: Split, size: Size, now: datetime, *, is_resting: bool) -> Size:
+    """Return the size with its `needed`, `measured` and `initial` up to date."""
+    stable = split.stable
+    size = _follow_lower_minimum(split, size, now)
+    needed, measured = size.needed, size.measured
+    if not size.lowered_at:
+        measured = max(measured, _read_stable(split, size, is_resting=is_resting))
+        needed = max(needed, measured, _read_canary(split, size, is_resting=is_resting))
+    if is_resting and stable.desired > stable.floor and split.served < FULL_PERCENT:
+        measured = _count_most(stable, FULL_PERCENT - split.served)
+    if split.is_returning:  # a slow canary must not delay its own rollback
+        needed = measured
+    if is_resting or not split.can_scale:
+        needed = min((needed, *_list_upper_limits(split, size, now)))
+    needed = stable.limit(max(needed, stable.minimum, 1))
+    if split.served:
+        return replace(size, needed=needed, measured=min(measured, needed))
+    measured = needed if needed > stable.minimum else 0
+    return replace(size, needed=needed, measured=measured, initial=needed)
 
 
-def measure(split: Split, known: Size, *, has_expired: bool) -> tuple[int, int]:
-    """Return the need, and the part of it that the autoscalers have shown."""
-    stable, canary, stable_share = split.stable, split.canary, FULL_PERCENT - split.served
-    measured = _measure_after_expiry(split, known) if has_expired else _measure_growth(split, known)
-    if stable_share and (has_expired or not split.can_scale):
-        measured = min(measured, divide_up(stable.desired * FULL_PERCENT, stable_share))
-    if split.served and has_expired and split.has_canary_autoscaler:
-        measured = min(measured, divide_up(canary.desired * FULL_PERCENT, split.served))
-    is_stuck = has_expired and split.served < split.weight
-    if is_stuck and known.initial >= max(_count_fewest(stable, stable_share), 1):
-        measured = min(measured, known.initial)  # the load may be back to where it was
-    bounds = filter(None, (stable.maximum, canary.maximum))
-    return min((max(measured, stable.minimum, 1), *bounds)), measured
+def count_stable_need(split: Split, size: Size) -> int:
+    """Return the need as far as the stable version has shown it. The canary may be slower."""
+    return min(max(size.measured, split.stable.minimum, 1), size.needed)
 
 
-def _measure_growth(split: Split, known: Size) -> int:
-    """Only a size above every minimum is evidence."""
-    stable, canary, measured = split.stable, split.canary, known.measured
-    if stable.desired > max(stable.minimum, known.needed):
-        by_load = _extrapolate(stable, FULL_PERCENT - split.served)
-        measured = max(stable.desired, by_load if stable.desired > stable.floor else 0)
-    # An exchange needs its spare pod, so it does not stop for one that an autoscaler rounds up to.
-    # That also holds before the exchange, as long as the extra pod has no room.
-    tolerance = 1 if known.exchange_at or canary.placed < canary.desired else 0
-    if canary.desired > max(canary.floor, known.wanted + tolerance) and not split.is_returning:
-        measured = max(measured, _extrapolate(canary, split.served))
-    return measured
+def _follow_lower_minimum(split: Split, size: Size, now: datetime) -> Size:
+    """Forget a need that came from the old minimum, and let the autoscalers forget it too."""
+    if size.basis and split.stable.minimum < size.basis.minimum:
+        return replace(size, needed=size.measured, lowered_at=now)
+    if size.lowered_at and now >= size.lowered_at + split.window:
+        return replace(size, lowered_at=None)
+    return size
 
 
-def _measure_after_expiry(split: Split, known: Size) -> int:
-    """An autoscaler keeps a size for a while after its cause has gone, so only growth counts."""
-    pools = (split.stable, split.canary)
-    if any(pool.desired > max(pool.floor, pool.ready) for pool in pools):
-        return max(known.measured, sum(pool.desired for pool in pools))
-    return known.measured
+def _read_stable(split: Split, size: Size, *, is_resting: bool) -> int:
+    """Up to the need, its size may be the rollout's minimum, or left from a larger share."""
+    stable = split.stable
+    if stable.desired <= max(stable.minimum, size.needed):
+        return 0
+    if stable.desired <= stable.floor:
+        return stable.desired
+    return _extrapolate(split, stable, FULL_PERCENT - split.served, is_resting=is_resting)
 
 
-def _extrapolate(pool: Pool, share: int) -> int:
-    """From a small share, one burst would multiply."""
-    return _count_fewest(pool, share) if 2 * share >= FULL_PERCENT else 0
+def _read_canary(split: Split, size: Size, *, is_resting: bool) -> int:
+    """Where room is short, one more pod may be mere rounding, and would stop an exchange."""
+    canary = split.canary
+    is_room_short = size.exchange_at or canary.placed < canary.desired
+    expected = size.wanted + 1 if is_room_short else size.wanted
+    if canary.is_fixed or not split.served or canary.desired <= max(canary.floor, expected):
+        return 0
+    return _extrapolate(split, canary, split.served, is_resting=is_resting)
+
+
+def _extrapolate(split: Split, pool: Pool, share: int, *, is_resting: bool) -> int:
+    """Return the pods for all traffic. From a small share, one burst would multiply."""
+    if not split.follows_share or 2 * share < FULL_PERCENT:
+        return pool.desired
+    return _count_most(pool, share) if is_resting else _count_fewest(pool, share)
 
 
 def _count_fewest(pool: Pool, share: int) -> int:
-    """Return the fewest pods that all traffic can take, if this version has that share."""
     return (pool.desired - 1) * FULL_PERCENT // share + 1
+
+
+def _count_most(pool: Pool, share: int) -> int:
+    return divide_up(pool.desired * FULL_PERCENT, share)
+
+
+def _list_upper_limits(split: Split, size: Size, now: datetime) -> list[int]:
+    """Return the most pods that all traffic can take, by each autoscaler that is free to ask."""
+    handover = size.handover
+    if handover and handover.capped_until and now < handover.capped_until:
+        return []
+    stable_share = FULL_PERCENT - split.served
+    versions = ((split.stable, stable_share), (split.canary, split.served))
+    limits = [
+        _count_most(pool, share)
+        for pool, share in versions
+        if share and not (pool.is_fixed or pool.is_blocking)
+    ]
+    # After a peak, rounding can leave the need one pod too high for an exchange to go on.
+    is_stuck = split.can_scale and 0 < split.served < split.weight
+    if is_stuck and size.initial >= max(_count_fewest(split.stable, stable_share), 1):
+        limits.append(size.initial)
+    return limits

@@ -1,138 +1,197 @@
 """Size a rollout's two versions, and limit each one's share to what its ready pods can carry.
 
-A step asks for its fraction of the need. The stable version keeps its size, so that a rollback has
-somewhere to go, and the canary's pods stay Pending, so that a node autoscaler sees them. Only an
-exchange shrinks the stable version. A rollback then waits for that version's pods in turn.
+A rollout sets minima. Above them, each version follows its autoscaler up to the owner's maximum.
+The first row that applies gives the state:
+
+    State       When                              Stable's minimum    Canary's minimum
+    LAST_POD    one pod, and `maxSurge: 0`        see `last_pod`
+    RELEASING   the rollout is over               the need, briefly   one pod, if it is rejected
+    ONE_POD     the need is one pod               the owner's         one pod, until it has started
+    RETURNING   the share is above the weight     the need            what its share takes
+    EXCHANGING  room is short; see `exchange`     what room allows    what room allows
+    SURGING     otherwise                         the need            its weight's part of the need
+
+A rollout *rests* once no traffic has moved for `LONG_WAIT`, or for one autoscaler window if one
+version has all of it. Each version that waits for no pod then has at most the owner's minimum, and
+the need follows the autoscalers down.
 """
 
 from __future__ import annotations
 
 from datetime import datetime
+from enum import Enum, auto
 from operator import floordiv
 
-from ingressctl.api.kserve.rollout_sizes import Scale, Size
+from ingressctl.api.kserve.rollout_sizes import STOPPED, Basis, Scale, Size
 from ingressctl.api.kserve.rollout_waits import LONG_WAIT, Reason, Wait
 from ingressctl.api.records import replace
 from ingressctl.api.traffic import FULL_PERCENT
-from ingressctl.core.values import Value
 from ingressctl.finding_codes import codes
-from ingressctl.rollouts import exchange, need
-from ingressctl.rollouts.pools import Pool, Split, divide_up
+from ingressctl.rollouts import exchange, last_pod, need
+from ingressctl.rollouts.pools import Sizing, Split, count_part, divide_up
 
 
-class Sizing(Value, frozen=True):
-    """The canary's share for now, and the sizes. None leaves a size to the user."""
+class State(Enum):
+    """The rows of the table above."""
 
-    share: int
-    size: Size | None = None
-    stable: Scale | None = None
-    canary: Scale | None = None
-    wait: Wait | None = None
-    due: datetime | None = None
-    """When to decide again, even if nothing changes."""
-    has_shortage: bool = False
-    leaving_share: int = 0
-    """The share of a replaced canary (`Size.leaving`), to which `canary` then applies."""
+    LAST_POD = auto()
+    RELEASING = auto()
+    ONE_POD = auto()
+    RETURNING = auto()
+    EXCHANGING = auto()
+    SURGING = auto()
 
 
 def decide(split: Split, stored: Size | None, now: datetime) -> Sizing:
     """Return the sizes and the share. `stored` may belong to an earlier model's rollout."""
-    is_sharing = bool(split.weight or split.served)
-    known = stored if stored and (stored.wanted or stored.release_at) else Size(0)
-    if known.needed and not is_sharing:
-        if releasing := _release(split, known, now):
-            return releasing
-        known = Size(0)
-    if not (split.is_open or is_sharing):
-        return Sizing(0)
-    expiry = need.find_expiry(split, known)
-    has_expired = bool(expiry and now >= expiry)
-    needed, measured = need.measure(split, known, has_expired=has_expired)
-    if needed == 1:
-        has_record = split.has_scaled_followers and is_sharing
-        return Sizing(split.weight, Size(1, measured, wanted=1) if has_record else None)
-    size = replace(
-        known,
-        needed=needed,
-        measured=measured,
-        initial=known.initial if split.served else needed,
-        ready=split.canary.ready,
-        wanted=_count_part(max(needed, split.canary.minimum), max(split.weight, split.served)),
-        missing=max(needed - split.stable.ready, 0),
-        leaving="",
-        settled_share=split.served if split.settled is None else split.settled,
-        release_at=None,
-    )
-    size = exchange.update(split, size, now)
-    if split.is_returning:
-        result = _return(split, size, now)
-    else:
-        result = _advance(split, size, now, has_expired=has_expired)
+    size = _observe(split, stored or Size(0), now)
+    match find_state(split, size):
+        case State.LAST_POD:
+            result = last_pod.decide(split, size, now)
+        case State.RELEASING:
+            result = _release(split, size, now) if stored else _leave(split)
+        case State.ONE_POD:
+            has_record = stored or (split.has_scaled_followers and split.weight)
+            first_pod = None if split.has_started else Scale(1)
+            result = Sizing(split.weight, size if has_record else None, canary=first_pod)
+        case State.RETURNING:
+            result = _return(split, size, now)
+        case State.EXCHANGING:
+            result = _advance(split, _exchange(split, size, now), now)
+        case State.SURGING:
+            result = _advance(split, _surge(split, size), now)
     if not split.can_scale:
         result = Sizing(result.share, result.size, wait=result.wait)
-    elif has_expired:
-        result = _expire(split, result)
-    size = replace(result.size or size, waiting_for=result.wait.subject if result.wait else "")
-    starts = (size.unschedulable_since, size.handover and size.handover.freed_at)
-    times = (result.due, expiry, *(start + LONG_WAIT for start in starts if start))
-    due = min((time for time in times if time and time > now), default=None)
-    has_shortage = bool(split.stable.shortage or split.canary.shortage)
-    return replace(result, size=size, due=due, has_shortage=has_shortage)
+    return _complete(split, result, now)
 
 
-def _release(split: Split, known: Size, now: datetime) -> Sizing | None:
-    """Keep the serving version at the need until its autoscaler has seen the whole load."""
-    canary, needed = split.canary, max(known.needed, split.stable.minimum)
-    is_freeing = bool(known.exchange_at) and canary.placed > canary.ready
-    release_at = known.release_at or now + split.window
-    is_raised = known.needed > max(split.stable.minimum, 1) or split.has_scaled_followers
-    if not ((is_raised or known.exchange_at) and split.can_scale):
-        return None
-    if now >= release_at and not (is_freeing and split.stable.placed < needed):
-        return None
-    size = Size(known.needed, known.measured, release_at=release_at)
-    size = replace(size, exchange_at=known.exchange_at, exchange=known.exchange)
-    # After an abort, the room returns only as the canary's pods terminate.
-    asked = needed
-    if known.exchange_at and canary.placed:
-        asked = exchange.limit_growth(split, size, needed, split.stable, canary.placed)
-    stable = exchange.scale_taker(size, split.stable, asked, is_handing_over=asked < needed)
-    return Sizing(0, size, stable, Scale(1) if split.is_open else None, due=release_at)
+def find_state(split: Split, size: Size) -> State:
+    """Return the state for a size that is up to date."""
+    if _is_exchanging_last_pod(split, size):
+        return State.LAST_POD
+    if not (split.is_open or split.served):
+        return State.RELEASING
+    if size.needed == 1:
+        has_both = split.served or size.exchange_at
+        return State.LAST_POD if split.has_no_spare and not has_both else State.ONE_POD
+    if split.is_returning:
+        return State.RETURNING
+    return State.EXCHANGING if size.exchange_at else State.SURGING
+
+
+def _is_exchanging_last_pod(split: Split, size: Size) -> bool:
+    """Once begun, that exchange is ended in order, even if the plan no longer allows it."""
+    return (size.is_stable_stopped or size.is_stable_restarting) and not split.is_promoted
+
+
+def _observe(split: Split, size: Size, now: datetime) -> Size:
+    """Bring the stored size up to date: its clock, the need, the pods, and the exchange."""
+    if _is_exchanging_last_pod(split, size):
+        return size  # requests that wait for a pod say nothing about the load
+    size = _restart_clocks(split, size, now)
+    if split.is_open or split.served:
+        size = need.measure(split, size, now, is_resting=_is_resting(size, now))
+    canary_need = split.canary.limit(max(size.needed, split.canary.minimum))
+    wanted = count_part(canary_need, max(split.weight, split.served))
+    size = replace(
+        size,
+        ready=split.canary.ready,
+        wanted=min(wanted, exchange.count_carriers(split, size)) if split.has_no_spare else wanted,
+        missing=max(size.needed - split.stable.ready, 0),
+        settled_share=split.served if split.settled is None else split.settled,
+        basis=Basis(split.weight, split.served, split.stable.minimum),
+    )
+    if size.needed == 1 or not (split.is_open or split.served):
+        return size
+    updated = exchange.update(split, size, now)
+    if updated.exchange_at and not size.exchange_at:  # the wait for a node, before it, is no rest
+        return replace(updated, release_at=now + LONG_WAIT)
+    return updated
+
+
+def _restart_clocks(split: Split, size: Size, now: datetime) -> Size:
+    """Postpone the rest whenever traffic moves, and until a wait for a node has its exchange."""
+    basis, handover = size.basis, size.handover
+    if basis and basis.weight != split.weight and handover and handover.freed_at:
+        size = replace(size, handover=None)  # an autoscaler may have taken a pod back in the pause
+    has_moved = basis is None or (basis.weight, basis.served) != (split.weight, split.served)
+    if has_moved or size.release_at is None:
+        return replace(size, release_at=now + (LONG_WAIT if split.served else split.window))
+    if split.served and size.unschedulable_since and not size.exchange_at:
+        return replace(size, release_at=max(size.release_at, size.unschedulable_since + LONG_WAIT))
+    return size
+
+
+def _is_resting(size: Size, now: datetime) -> bool:
+    return size.release_at is not None and now >= size.release_at
+
+
+def _surge(split: Split, size: Size) -> Sizing:
+    """Keep the stable version for a rollback. What it has given up stays so, to spare the room."""
+    stable, whole = split.stable, need.count_stable_need(split, size)
+    for_its_share = count_part(whole, FULL_PERCENT - split.moved)
+    kept = max(min(whole, stable.desired), for_its_share, stable.minimum)
+    if split.is_promoting:  # it is about to go, so raised bounds are only for the new version
+        kept = min(kept, stable.desired)
+    elif exchange.is_forbidden(split, size):
+        kept = whole
+    asked = exchange.limit_growth(split, size, size.wanted, split.canary, stable.placed)
+    return Sizing(_limit_share(split, size), size, Scale(max(kept, 1)), Scale(asked))
+
+
+def _exchange(split: Split, size: Size, now: datetime) -> Sizing:
+    """Shrink the stable version by the traffic that it has lost, and give the canary that room."""
+    stable, canary, kept = split.stable, split.canary, exchange.count_kept(split, size)
+    size, is_capped = exchange.hand_over(split, size, kept, now)
+    kept = exchange.limit_growth(split, size, kept, stable, canary.placed)
+    held = exchange.count_held(size, stable)
+    asked = exchange.limit_growth(split, size, size.wanted, canary, held)
+    taker = exchange.scale_taker(split, size, canary, asked, is_waiting=is_capped)
+    return Sizing(_limit_share(split, size), size, Scale(kept, is_capped), taker)
 
 
 def _limit_share(split: Split, size: Size) -> int:
     """Return the part of its weight that the canary's ready pods can carry."""
     share = split.weight
-    if carriers := _count_carriers(split, size):
+    if carriers := split.canary.limit(_count_ready_carriers(split, size)):
         # An exchange frees a pod only once a whole pod's traffic has left the stable version.
         divide = divide_up if size.exchange_at else floordiv
         share = min(share, divide(split.canary.ready * FULL_PERCENT, carriers))
     return 0 if split.is_atomic and share < split.weight else share
 
 
-def _advance(split: Split, size: Size, now: datetime, *, has_expired: bool) -> Sizing:
-    """Grow the canary to its step's size. Only an exchange shrinks the stable version."""
-    stable, canary, needed = split.stable, split.canary, size.needed
-    is_free = has_expired and split.served == split.weight and split.has_canary_autoscaler
-    has_desired_pods = is_free and canary.ready >= canary.desired
-    share = split.weight if has_desired_pods else _limit_share(split, size)
-    taken_over = min(canary.ready, _count_part(needed, split.moved))
-    kept, capped_until = max(needed - taken_over, min(needed, stable.desired), stable.minimum), None
-    if size.exchange_at:
-        kept = min(kept, exchange.count_kept(split, size))
-        size, capped_until = exchange.hand_over(split, size, kept, now)
-        kept = exchange.limit_growth(split, size, kept, stable, canary.placed)
-    asked = exchange.limit_growth(
-        split, size, size.wanted, canary, exchange.count_held(size, stable)
-    )
-    stable_scale = Scale(kept, bool(capped_until)) if size.wanted else None
-    canary_scale = exchange.scale_taker(size, canary, asked, is_handing_over=bool(capped_until))
-    result = _unblock(split, Sizing(share, size, stable_scale, canary_scale, due=capped_until))
+def _count_ready_carriers(split: Split, size: Size) -> int:
+    """If both versions together are short of pods, neither gets more than its part of them."""
+    return min(exchange.count_carriers(split, size), split.canary.ready + split.stable.ready)
+
+
+def _advance(split: Split, result: Sizing, now: datetime) -> Sizing:
+    """Complete the sizes of a step with its rest, and with what it waits for."""
+    canary, size = split.canary, result.size
+    assert size is not None
+    is_resting = _is_resting(size, now)
+    if is_resting and not (split.served and exchange.is_forbidden(split, size)):
+        result = replace(result, stable=_lower(result.stable, split.stable.minimum))
+    can_follow_load = not (canary.is_fixed or canary.shortage)
+    if is_resting and split.served == split.weight > 0 and can_follow_load:
+        own_minimum = count_part(canary.minimum, split.weight)
+        return replace(result, share=split.weight, canary=_lower(result.canary, own_minimum))
+    if not (split.weight or size.exchange_at) and split.has_started and is_resting:
+        return replace(result, canary=Scale(min(canary.minimum, 1)))
+    if canary.shortage and not canary.placed and exchange.is_freeing_pod(size):
+        return replace(result, wait=Wait(Reason.DRAINING, "a stable pod to stop and make room"))
+    result = _unblock(split, result)
     # Beside a stable version that is down, too few pods get the whole weight. That is no success.
-    is_short = canary.ready < _count_part(needed, split.weight) and split.can_scale
-    if result.share < split.weight or (is_short and not (has_desired_pods or split.is_promoting)):
+    part = count_part(canary.limit(exchange.count_carriers(split, size)), split.weight)
+    is_short = canary.ready < part and split.can_scale and not split.is_promoting
+    if result.share < split.weight or is_short:
         return replace(result, wait=_explain(split, size))
     return result
+
+
+def _lower(scale: Scale | None, minimum: int) -> Scale | None:
+    """Leave a version to its autoscaler. A rest undoes no exchange."""
+    return scale if scale is None or scale.is_capped else Scale(min(scale.pods, minimum))
 
 
 def _unblock(split: Split, result: Sizing) -> Sizing:
@@ -140,63 +199,98 @@ def _unblock(split: Split, result: Sizing) -> Sizing:
     is_promoted = split.is_promoting and result.share == split.weight
     if result.share <= split.served and not is_promoted:
         return result
-    kept = min(result.share, split.served)
+    share = min(result.share, split.served)
     if split.stable.is_blocking:
-        result = replace(result, share=kept, stable=Scale(split.stable.placed, is_capped=True))
+        result = replace(result, share=share, stable=Scale(split.stable.placed, is_capped=True))
     if split.canary.is_blocking:
-        result = replace(result, share=kept, canary=Scale(split.canary.placed, is_capped=True))
+        result = replace(result, share=share, canary=Scale(split.canary.placed, is_capped=True))
     return result
 
 
 def _return(split: Split, size: Size, now: datetime) -> Sizing:
     """Grow the stable version, and move to it the traffic that its ready pods can carry."""
     stable, canary, needed = split.stable, split.canary, size.needed
-    share, carriers = split.weight, _count_carriers(split, size)
+    share, carriers = split.weight, _count_ready_carriers(split, size)
     if carriers and split.is_gradual and split.can_scale:
         carried = divide_up(stable.ready * FULL_PERCENT, carriers)
         share = min(max(share, FULL_PERCENT - carried), split.served)
-
-    taken_over = min(stable.ready, needed * split.moved // FULL_PERCENT)
-    kept = max(needed - taken_over, 1)
-    canary_pods = min(kept, max(canary.placed, 1))
+    kept = exchange.count_kept(split, size)
+    giver = Scale(min(kept, max(canary.placed, 1)))
     if share == split.weight:
-        asked = exchange.limit_growth(
-            split, size, max(needed, stable.minimum), stable, canary.placed
-        )
-        return Sizing(share, size, Scale(asked), Scale(canary_pods))
-    size, capped_until = exchange.hand_over(split, size, kept, now)
+        asked = exchange.limit_growth(split, size, needed, stable, canary.placed)
+        return Sizing(share, size, Scale(asked), giver)
+
+    size, is_capped = exchange.hand_over(split, size, kept, now)
+    giver = Scale(giver.pods, is_capped)
+    if _is_resting(size, now) and not canary.is_fixed:
+        giver = _lower(giver, canary.minimum) or giver
     asked = exchange.limit_growth(split, size, needed, stable, exchange.count_held(size, canary))
+    taker = exchange.scale_taker(split, size, stable, asked, is_waiting=is_capped)
     subject = f"the stable version's pods ({stable.ready} of {needed} are ready)"
     if stable.shortage:
         subject += f": {stable.shortage}"
     wait = Wait(Reason.PODS, f"{subject}; an abort moves all traffic at once")
-    canary_scale = Scale(canary_pods, bool(capped_until))
-    stable_scale = exchange.scale_taker(size, stable, asked, is_handing_over=bool(capped_until))
-    return Sizing(share, size, stable_scale, canary_scale, wait, capped_until)
+    return Sizing(share, size, taker, giver, wait)
 
 
-def _expire(split: Split, result: Sizing) -> Sizing:
-    """Leave to its autoscaler each version that waits for no pod. An exchange is not undone."""
-    if split.is_returning:
-        is_free = split.has_canary_autoscaler
-        return replace(result, canary=_lower(split.canary, result.canary)) if is_free else result
-    result = replace(result, stable=_lower(split.stable, result.stable))
-    if result.wait or not split.has_canary_autoscaler:
+def _release(split: Split, size: Size, now: datetime) -> Sizing:
+    """Keep the serving version at the need until its autoscaler has seen the whole load."""
+    stable, is_resting = split.stable, _is_resting(size, now)
+    whole = size.needed if split.is_promoted else need.count_stable_need(split, size)
+    needed = stable.limit(max(whole, stable.minimum))
+    kept = Size(
+        needed,
+        measured=needed if needed > stable.minimum else 0,
+        exchange_at=size.exchange_at,
+        exchange=size.exchange,
+        release_at=size.release_at,
+        basis=size.basis,
+        outage_since=size.outage_since if stable.ready < needed else None,
+    )
+    # After an exchange, the room returns only as the other version's pods terminate.
+    others = split.canary.placed + split.retired if size.exchange_at else 0
+    asked = exchange.limit_growth(replace(split, retired=0), kept, needed, stable, others)
+    deadline = (size.release_at or now) + exchange.STOP_TIME
+    if asked < needed and now < deadline and split.can_scale:
+        scale = exchange.scale_taker(split, kept, stable, asked, is_waiting=True)
+        return replace(_leave(split), size=kept, stable=scale, due=deadline)
+    is_raised = needed > max(stable.minimum, 1) or split.has_scaled_followers
+    if (is_raised or size.exchange_at) and split.can_scale and not is_resting:
+        return replace(_leave(split), size=kept, stable=Scale(needed))
+    is_short = kept.outage_since and stable.ready < max(stable.desired, stable.minimum)
+    return replace(_leave(split), size=kept if is_short else None)
+
+
+def _leave(split: Split) -> Sizing:
+    """A version without traffic keeps one pod for debugging, if there is room for it."""
+    if split.has_no_spare:
+        return Sizing(0, canary=STOPPED)
+    canary = split.canary
+    # Knative applies no minimum of 0 to a revision that is starting, so several first become one.
+    pods = 1 if canary.placed > 1 else min(canary.minimum, canary.ready, 1)
+    return Sizing(0, canary=None if split.is_promoted else Scale(pods))
+
+
+def _complete(split: Split, result: Sizing, now: datetime) -> Sizing:
+    """Add what is reported, and the time of the next decision."""
+    size = result.size
+    has_shortage = bool(split.stable.shortage or split.canary.shortage)
+    if size is None:
         return result
-    return replace(result, canary=Scale(_count_part(split.canary.minimum, split.weight)))
-
-
-def _lower(pool: Pool, scale: Scale | None) -> Scale | None:
-    return scale if scale and (scale.is_capped or scale.pods < pool.minimum) else None
-
-
-def _count_part(pods: int, percent: int) -> int:
-    return divide_up(pods * percent, FULL_PERCENT)
-
-
-def _count_carriers(split: Split, size: Size) -> int:
-    """If both versions together are short of pods, neither gets more than its part of them."""
-    return min(size.needed, split.canary.ready + split.stable.ready)
+    if split.has_no_spare and size.exchange_at and size.needed > 1 and split.is_open:
+        size = replace(size, outage_since=size.outage_since or now)
+    size = replace(size, leaving="", waiting_for=result.wait.subject if result.wait else "")
+    handover = size.handover
+    waits = (size.unschedulable_since, handover and handover.freed_at)
+    times = (
+        result.due,
+        size.release_at,
+        handover and handover.capped_until,
+        size.lowered_at and size.lowered_at + split.window,
+        *(start + LONG_WAIT for start in waits if start),
+    )
+    due = min((time for time in times if time and time > now), default=None)
+    return replace(result, size=size, due=due, has_shortage=has_shortage)
 
 
 def _explain(split: Split, size: Size) -> Wait:

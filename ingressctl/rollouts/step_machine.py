@@ -3,6 +3,7 @@
 While a rollout is Progressing, `decide` takes the first of these that applies:
 
     the canary has crashed         count a failed check, and go on with the next row
+    the only pod is to stop        have its answers recorded and the gates read, then stop it
     a comparison is due            ask for it; `apply_comparison` records the result
     the canary is held             ask whether the gates can see, then go to the first step
     the canary or route is behind  wait, and roll back at the plan's ready timeout
@@ -23,12 +24,12 @@ from typing import NamedTuple
 
 from ingressctl.api.formats.timestamps import format_timestamp
 from ingressctl.api.kserve import rollouts
-from ingressctl.api.kserve.rollout_plans import Plan
-from ingressctl.api.kserve.rollout_waits import Wait
+from ingressctl.api.kserve.rollout_plans import DEFAULT_OUTAGE_TIMEOUT, Plan
+from ingressctl.api.kserve.rollout_waits import Reason, Wait
 from ingressctl.api.kserve.rollouts import Comparison, Progress, RolloutState
 from ingressctl.api.records import replace
 from ingressctl.api.traffic import FULL_PERCENT
-from ingressctl.rollouts import gate_checks, hanging_requests
+from ingressctl.rollouts import gate_checks, hanging_requests, last_pod
 from ingressctl.rollouts.gate_checks import GateCheck
 
 _ERROR_METRICS, _MOST = ("error-rate", "client-error-rate"), 0.5
@@ -52,6 +53,8 @@ def decide(state: RolloutState, check: GateCheck | None, now: datetime) -> Decis
         return _watch(state, Decision(_succeed(plan, progress) if check else progress), check, now)
     if progress.phase != "Progressing":
         return Decision(progress)
+    if state.is_stop_due:
+        return _prepare_stop(state, check, now)
     if progress.needs_comparison:
         return _wait_for_comparison(state, now)
     if progress.held and state.may_start:
@@ -63,11 +66,37 @@ def decide(state: RolloutState, check: GateCheck | None, now: datetime) -> Decis
     return _pause(state, check, now)
 
 
+def _prepare_stop(state: RolloutState, check: GateCheck | None, now: datetime) -> Decision:
+    """Stop the stable version's last pod, once the canary can be judged without it."""
+    progress = state.progress
+    if state.is_blocked and state.wait:
+        return _wait(state, state.wait, now)
+    if progress.needs_comparison and not state.has_answers:
+        return _wait_for_comparison(state, now)
+    started = _start(state, check, now)
+    if started.progress.held or started.progress.phase != "Progressing" or progress.size is None:
+        return started
+    message = "stopping the stable version's only pod"
+    stopped = replace(progress, size=last_pod.stop_stable(progress.size, now), message=message)
+    return Decision(replace(stopped, unreadable="", checked_at=None, inconclusive=0))
+
+
+def restart_for_answers(state: RolloutState, now: datetime) -> Decision:
+    """Start the stable version again, because its recorded answers were lost with a leader."""
+    progress = state.progress
+    assert progress.size is not None
+    message = "the stable version's recorded answers were lost, so it starts again to repeat them"
+    size = last_pod.restart_stable(progress.size, now)
+    edits = progress.edits and replace(progress.edits, tried="")
+    return Decision(replace(progress, size=size, edits=edits, message=message))
+
+
 def _start(state: RolloutState, check: GateCheck | None, now: datetime) -> Decision:
     """Take the first step, once the gates have read their source."""
     plan, progress = state.plan, state.progress
     first = Decision(rollouts.move_to_step(plan, 1, progress))
-    if not plan.gates or progress.is_accepted:
+    has_read = progress.size and progress.size.is_stable_stopped
+    if not plan.gates or progress.is_accepted or has_read:
         return first
     if check is not None:
         counted = gate_checks.count_first_read(state, check)
@@ -191,14 +220,18 @@ def _wait_for_comparison(state: RolloutState, now: datetime) -> Decision:
     progress = replace(state.progress, waiting_since=None)
     if progress.checked_at and now < (due := progress.checked_at + state.plan.interval):
         return Decision(progress, due)
-    progress = replace(progress, message="comparing the canary with the stable version")
-    return Decision(progress, needs_check=True)
+    message = "comparing the canary with the stable version"
+    if state.is_stop_due:
+        message = "recording the stable version's answers, before its only pod stops"
+    return Decision(replace(progress, message=message), needs_check=True)
 
 
 def _wait(state: RolloutState, wait: Wait, now: datetime) -> Decision:
     """Stop the pause, and roll back once the canary has been late for the plan's timeout."""
     progress, timeout = state.progress, state.plan.ready_timeout
     message = f"waiting for {wait.subject}"
+    if _is_costing_a_pod(state):
+        return _wait_during_outage(state, wait, now)
     # The routes that take a crashed canary's share away, or give it back, belong to its crash.
     is_interrupted = progress.suspended_since or progress.recovered_at
     if wait.is_start or (wait.restarts_pause and not is_interrupted):
@@ -218,6 +251,35 @@ def _wait(state: RolloutState, wait: Wait, now: datetime) -> Decision:
     return Decision(
         _roll_back(progress, f"timed out {message}", state.spec_hash if is_unstarted else "")
     )
+
+
+def _is_costing_a_pod(state: RolloutState) -> bool:
+    """Return whether the stable version has given up a pod for a canary that has no traffic."""
+    size = state.progress.size
+    if not (size and size.outage_since and size.exchange_at) or state.is_stable_down:
+        return False
+    return size.is_stable_stopped or not (size.basis and size.basis.served)
+
+
+def _wait_during_outage(state: RolloutState, wait: Wait, now: datetime) -> Decision:
+    """Give the pod back at the timeout, whatever the canary waits for.
+
+    An accepted model cannot be rejected. It waits for its owner's next edit instead.
+    """
+    progress, message = state.progress, f"waiting for {wait.subject}"
+    since = progress.waiting_since or now
+    deadline = since + (state.plan.ready_timeout or DEFAULT_OUTAGE_TIMEOUT)
+    has_crashed = progress.is_accepted and wait.reason == Reason.CRASHED
+    if now < deadline and not has_crashed:
+        waiting = replace(rollouts.reset_clocks(progress), waiting_since=since, message=message)
+        return Decision(waiting, deadline)
+    if not progress.is_accepted:
+        unstarted_spec = "" if state.has_started else state.spec_hash
+        return Decision(_roll_back(progress, f"timed out {message}", unstarted_spec))
+    if progress.size and progress.size.is_stable_stopped:
+        size = last_pod.restart_stable(progress.size, now)
+        progress = replace(progress, size=size, waiting_since=None)
+    return Decision(replace(progress, message=message))
 
 
 def _stop_timeout(progress: Progress, now: datetime) -> Progress:

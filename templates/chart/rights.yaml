@@ -415,6 +415,9 @@ roles:
     - apiGroups: ['']
       resources: [configmaps]
       verbs: [get, list, watch]
+    - apiGroups: ['']
+      resources: [resourcequotas]
+      verbs: [get, list, watch]
 - name: rollouts
   place: everywhere
   when: [rollouts]

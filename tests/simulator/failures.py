@@ -32,7 +32,7 @@ TICK_SECONDS = 3
 
 
 @contextmanager
-def start(setup, gateway="istio", seed=0):
+def start(setup, gateway="istio", seed=0, prepare=lambda _: None):
     """Yield a team whose model v1 serves under a plan, and check the reported shares."""
     if setup == "beside-Knative":
         cluster = RolloutsCluster(gateway, seed, has_routes=seed % 3 == 2)
@@ -42,7 +42,8 @@ def start(setup, gateway="istio", seed=0):
         cluster = Cluster(installations.BY_NAME[gateway], seed)
     with cluster:
         mode = setup.partition("-")[2]
-        team = KServeTeam(cluster) if setup == "beside-Knative" else Team(cluster, mode)
+        is_pinned = setup == "beside-Knative"
+        team = KServeTeam(cluster, prepare) if is_pinned else Team(cluster, mode, prepare)
         team.load_seconds = lambda: 6
         ReportedShares(team)
         yield team

@@ -14,6 +14,7 @@ from collections import defaultdict, deque
 
 from ingressctl.api.kinds import KNATIVE_INGRESS
 from ingressctl.api.knative import keys, revision_overrides
+from ingressctl.api.knative.autoscaling import Annotations
 from ingressctl.api.refs import Ref, annotations_of, labels_of, ref_of
 from ingressctl.core.kinds import DEPLOYMENT, KNATIVE_REVISION
 from ingressctl.extensions.serving.resources import POD_AUTOSCALER
@@ -22,9 +23,34 @@ from tests.simulator.invariants import ViolationError
 TICK_SECONDS, WINDOW_TICKS = 2, 29
 GRACE_TICKS = 6
 """How long the routes may take to follow a pod that was lost."""
+ROUTE_TICKS = 3
 EXPIRY_SECONDS, MAX_CAP_SECONDS = 900, 180
 NODE_SCAN_SECONDS, NODE_PENDING_SECONDS = 10, 30
 """The Cluster Autoscaler orders a GPU node only for a pod that has been Pending that long."""
+
+
+def find_autoscaler(cluster, deployment):
+    """Return the PodAutoscaler of a revision's Deployment, or {}."""
+    name = deployment.name.removesuffix("-deployment")
+    return cluster.api.objects.get(Ref(*POD_AUTOSCALER.identity, deployment.namespace, name), {})
+
+
+def count_window_ticks(cluster, deployment, tick_seconds):
+    window = Annotations(annotations_of(find_autoscaler(cluster, deployment))).get_seconds(
+        "window", 58
+    )
+    return max(int(window // tick_seconds), 1)
+
+
+def _has_minimum(obj):
+    return revision_overrides.MIN_SCALE in revision_overrides.read_originals(obj)
+
+
+def _has_at_most_one_pod(obj, rejected):
+    """A rejected revision that a Route can still name keeps a lower minimum than the owner's."""
+    return (
+        ref_of(obj).name == rejected and int(annotations_of(obj)[revision_overrides.MIN_SCALE]) <= 1
+    )
 
 
 class Load:
@@ -39,7 +65,7 @@ class Load:
         self.most_pods, self._capped_since, self._has_lost_pod = 0, {}, False
         self._team, self._cluster = team, team.cluster
         self._seen = defaultdict(lambda: deque([0] * WINDOW_TICKS, WINDOW_TICKS))
-        self._grace, self._read_at, self._shares = 0, None, {}
+        self._grace, self._lag, self._read_at, self._shares = 0, 0, None, {}
         self._tick()
 
     def count_ready(self, version):
@@ -92,10 +118,13 @@ class Load:
         """
         progress = self._team.progress
         is_over = not self._team.plan or (progress and progress.is_complete)
+        is_rejected = self._team.mode == "Knative" and progress and progress.stage == "RolledBack"
+        status = self._team.stored["status"]["components"]["predictor"]
+        rejected = status["latestCreatedRevision"] if is_rejected else ""
         return [
             ref_of(obj)
             for obj in self._list_scaled()
-            if revision_overrides.MIN_SCALE in revision_overrides.read_originals(obj)
+            if (_has_minimum(obj) and not (rejected and _has_at_most_one_pod(obj, rejected)))
             or (is_over and revision_overrides.build_restore_patch(obj))
         ]
 
@@ -124,7 +153,8 @@ class Load:
     def _measure(self, deployment, share):
         ref, revision = ref_of(deployment), labels_of(deployment).get(keys.REVISION)
         self._seen[ref].append(share)
-        count = math.ceil(self.pods * sum(self._seen[ref]) / WINDOW_TICKS / 100)
+        seen = list(self._seen[ref])[-count_window_ticks(self._cluster, ref, TICK_SECONDS) :]
+        count = math.ceil(self.pods * sum(seen) / len(seen) / 100)
         if self.keeps_a_pod and count:
             count = min(count + 1, self.pods)
         if not revision:
@@ -138,13 +168,11 @@ class Load:
         ready = {version: self.count_ready(version) for version in team.models}
         total = sum(ready.values())
         self.most_pods = max(self.most_pods, len(self._cluster.pods.list_all()))
+        # While pods are missing, both versions share that lack, and a route follows a pod late.
+        self._lag = ROUTE_TICKS if total < self.pods else max(self._lag - 1, 0)
         for version in team.models:
             is_short = shares[version] > ready[version] * 100 / self.pods + 1
-            if (
-                is_short
-                and total >= self.pods
-                and not (self.is_aborted and version == team.serving)
-            ):
+            if is_short and not self._lag and not (self.is_aborted and version == team.serving):
                 self._fail("pods before traffic", shares, ready)
         if total < self.pods and not self.is_aborted and not self._is_replacing_a_pod():
             self._fail("the service keeps its size", shares, ready)

@@ -36,7 +36,7 @@ class Team:
 
     host = HOST
 
-    def __init__(self, cluster, mode):
+    def __init__(self, cluster, mode, prepare=lambda _: None):
         self.cluster, self.mode = cluster, mode
         self.accepted, self.allowed = ["v1"], {"v1"}
         self.predictor, self.canary = "v1", ""
@@ -50,6 +50,7 @@ class Team:
         self.models, self.load_seconds = ["v1"], lambda: 15
         self.aborted = set()
         self._tickets = count(1)
+        prepare(self)
         cluster.apply(*PREREQUISITES)
         cluster.run(1)
         self.commit()

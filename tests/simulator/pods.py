@@ -75,7 +75,7 @@ class Pods:
     def __init__(self, cluster):
         self.start_seconds, self.default_start_seconds = {}, 0
         self.stop_seconds, self.terminating = 0, []
-        """Replaced pods that still run. Only the controller's stale sidecar calls them."""
+        """Deleted pods that still take up room. Only the controller's stale sidecar calls them."""
         self.draining = []
         """Deleted routers and transformers, which still make calls for their last requests."""
         self.starting = set()
@@ -94,6 +94,8 @@ class Pods:
         self._stalled, self._uids, self._timers = set(), {}, {}
         self._completed = set()
         """The pods whose update has finished. A Deployment has no deadline for a later outage."""
+        self._available = set()
+        """The Deployments that have been complete, with or without pods."""
         self._api.watchers.append(self._watch)
 
     @property
@@ -109,7 +111,7 @@ class Pods:
         return [pods for pods in every if version in (None, pods.program.version)]
 
     def count_created(self):
-        return sum(pods.lacks != "quota" for pods in self.list_all())
+        return sum(pods.lacks != "quota" for pods in self.list_all()) + len(self.terminating)
 
     def limit(self, *, quota=math.inf, nodes=math.inf):
         """Set how many pods a ResourceQuota allows, and how many fit on the nodes."""
@@ -251,7 +253,7 @@ class Pods:
         return pods
 
     def _has_free_node(self):
-        return sum(not pods.lacks for pods in self.list_all()) < self._nodes
+        return sum(not pods.lacks for pods in self.list_all()) + len(self.terminating) < self._nodes
 
     def _place(self, pods):
         """Take a pod as far as there is room for it, and return whether that changed anything."""
@@ -315,7 +317,11 @@ class Pods:
             self._sync_deployment(pods.deployment)
 
     def _stall(self, pods):
-        if pods in self.list_all() and pods not in self.starting | self._completed:
+        is_first = pods.deployment not in self._available and keys.REVISION in labels_of(
+            pods.template
+        )
+        is_late = is_first or pods not in self.starting  # Knative's deadline also covers a load
+        if pods in self.list_all() and is_late and pods not in self._completed:
             self._stalled.add(pods)
             self._sync_deployment(pods.deployment)
 
@@ -335,7 +341,7 @@ class Pods:
         self._cancel(pods)
         if self.has_neighbor and not pods.lacks:
             self._quota, self._nodes = self._quota - 1, self._nodes - 1
-        if pods.is_ready and self.stop_seconds and keys.REVISION not in labels_of(pods.template):
+        if pods.is_ready and self.stop_seconds:
             self._terminate_slowly(pods)
         else:
             self._api.remove(pods.ref)
@@ -352,6 +358,7 @@ class Pods:
         self.terminating.append(pods)
         self._loop.call_later(self.stop_seconds, self.terminating.remove, pods)
         self._loop.call_later(self.stop_seconds, store)
+        self._loop.call_later(self.stop_seconds + 0.01, self._share_room)
 
     def _finish_draining(self, pods):
         self.draining.remove(pods)
@@ -364,6 +371,7 @@ class Pods:
         current = [pods for pods in sets if pods.template == deployment["spec"]["template"]]
         if not sets or (current == sets and not self._completed.isdisjoint(current)):
             progress = {"status": "True", "reason": "NewReplicaSetAvailable"}
+            self._available.add(ref_of(deployment))
         elif self._stalled.issuperset(current):
             progress = {"status": "False", "reason": "ProgressDeadlineExceeded", "message": "late"}
         else:

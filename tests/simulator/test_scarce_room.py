@@ -265,7 +265,7 @@ def test_expiry_undoes_no_exchange(team):
     team.cluster.run(EXPIRY_SECONDS)
     writes = len(team.cluster.api.writes)
     team.cluster.run(300)
-    assert (len(team.cluster.pods.list_all()), team.shares["v2"]) == (5, 75)
+    assert (len(team.cluster.pods.list_all()), team.shares["v2"]) == (4, 75)
     assert len(team.cluster.api.writes) == writes
     team.plan["steps"] = [{"weight": 100}]
     team.commit()
@@ -321,7 +321,7 @@ def test_a_parked_revision_of_an_hpa_can_start_once_the_rollout_has_ended(team):
     assert sizes[1:] == [1, 1, 1]  # the first revision has Knative's own autoscaler
 
 
-@pytest.mark.parametrize("seed", tiers.sample(range(24), 0))
+@pytest.mark.parametrize("seed", tiers.sample((*range(24), 39, 42, 72, 118), 0))
 def test_a_history_without_room(seed):
     random, setup = Random(seed), SIZED_SETUPS[seed % 3]
     with failures.start(setup, seed=seed // 3 * 3) as team:

@@ -22,6 +22,8 @@ MAX_LENGTH = 16_384
 MIN_INTERVAL, MAX_DURATION = timedelta(seconds=1), timedelta(days=365)
 DEFAULT_PERCENTILE, DEFAULT_WINDOW = 99.0, timedelta(minutes=2)
 DEFAULT_INCONCLUSIVE_LIMIT = 10
+DEFAULT_OUTAGE_TIMEOUT = timedelta(minutes=45)
+"""The `readyTimeout` during an outage. It lets a model download and load a few hundred GB."""
 MAX_COMPARISON_TIME, MAX_COMPARISON_CONCURRENCY = timedelta(hours=6), 4
 
 _Limit = Annotated[int, msgspec.Meta(ge=1)]
@@ -43,6 +45,11 @@ class Surge(str):
     """A number of pods, or a percentage of the need such as ``25%``."""
 
     __slots__ = ()
+
+    @property
+    def is_zero(self) -> bool:
+        """Whether the owner agrees to serve with one pod less."""
+        return self in ("0", "0%")
 
     def count_pods(self, needed: int) -> int:
         """Return the number of pods. A percentage is rounded up, as in a Deployment."""
@@ -228,8 +235,8 @@ def _convert_latencies(document: dict[str, Any]) -> dict[str, Any]:
 def _decode(kind: type, value: object) -> Duration | Surge:
     if kind is Duration:
         return _decode_duration(value)
-    if not (isinstance(value, str) and re.fullmatch(r"[1-9][0-9]{0,5}%?", value)):
-        raise ValueError("expected at least one pod, as a whole number or percentage")
+    if not (isinstance(value, str) and re.fullmatch(r"(0|[1-9][0-9]{0,5})%?", value)):
+        raise ValueError("expected a whole number of pods, or a percentage")
     return Surge(value)
 
 

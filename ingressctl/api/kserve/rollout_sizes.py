@@ -17,10 +17,17 @@ class Scale(NamedTuple):
 
     pods: int
     is_capped: bool = False
+    maximum: int | None = None
+    """Otherwise, the owner's maximum, unless the version has that one anyway. 0 is no limit."""
 
-    def apply_cap(self, component: Raw) -> Raw:
+    def apply_maximum(self, component: Raw) -> Raw:
         """Return the spec of a Standard-mode component with that maximum."""
-        return {**component, "maxReplicas": self.pods} if self.is_capped else component
+        maximum = self.pods if self.is_capped else self.maximum
+        return component if maximum is None else {**component, "maxReplicas": maximum}
+
+
+STOPPED = Scale(0, is_capped=True)
+"""No pod at all. No autoscaler can express that, so the version is taken from its autoscaler."""
 
 
 class Exchange(msgspec.Struct, frozen=True, omit_defaults=True, rename="camel"):
@@ -31,6 +38,8 @@ class Exchange(msgspec.Struct, frozen=True, omit_defaults=True, rename="camel"):
     """The pods above the need that were seen to fit, or 0 if only `maxSurge` limits them."""
     keeps_pending: bool = False
     """Whether the pods that do not fit still exist, so that a node autoscaler can see them."""
+    false_room: int | None = None
+    """The pods for which the quotas seemed to have room when they were full, if they were read."""
 
 
 class Handover(msgspec.Struct, frozen=True, omit_defaults=True, rename="camel"):
@@ -39,15 +48,33 @@ class Handover(msgspec.Struct, frozen=True, omit_defaults=True, rename="camel"):
     pods: int
     is_canary: bool = False
     freed_at: Time | None = None
+    capped_until: Time | None = None
+
+
+class Basis(msgspec.Struct, frozen=True, omit_defaults=True):
+    """The inputs of the last decision whose change restarts a clock."""
+
+    weight: int = 0
+    served: int = 0
+    minimum: int = 0
+
+
+class Edits(msgspec.Struct, frozen=True, omit_defaults=True):
+    """With `maxSurge: 0`, hashes of the owner's edits for which no pod has to stop."""
+
+    stable: str = ""
+    """The edit that the stable version has."""
+    tried: str = ""
+    """The last edit that has had its outage, or needed none."""
 
 
 class Size(msgspec.Struct, frozen=True, omit_defaults=True, rename="camel"):
-    """The pods of a service that needs several, during a rollout and briefly afterwards."""
+    """The pods of a service that a rollout sizes, during that rollout and briefly afterwards."""
 
     needed: int
     """The pods that all traffic takes."""
     measured: int = 0
-    """The same as far as an autoscaler has shown it, or 0 if the user's minimum covers the load."""
+    """The same by the stable version's autoscaler alone, or 0 if the minimum covers the load."""
     initial: int = 0
     """The need before the canary had traffic. Only then does one autoscaler see all of the load."""
     ready: int = 0
@@ -66,4 +93,23 @@ class Size(msgspec.Struct, frozen=True, omit_defaults=True, rename="camel"):
     """The revision of a replaced canary, while it still has traffic."""
     waiting_for: str = ""
     release_at: Time | None = None
-    """When the serving version returns to its own minimum."""
+    """When the versions return to their autoscalers, unless traffic moves before that."""
+    basis: Basis | None = None
+    lowered_at: Time | None = None
+    """When the owner lowered the minimum, as long as an autoscaler may still report the old one."""
+    outage_since: Time | None = None
+    """With `maxSurge: 0`, since when the service has been down, or one pod short."""
+
+    @property
+    def is_stable_stopped(self) -> bool:
+        """Whether the stable version has given its last pod to the canary."""
+        return self.handover is not None and not (self.handover.pods or self.handover.is_canary)
+
+    @property
+    def is_stable_restarting(self) -> bool:
+        """Whether it is getting that pod back."""
+        return self.handover is not None and not self.handover.pods and self.handover.is_canary
+
+    def describe_outage(self) -> str:
+        """Return what `outage_since` means for the service's clients."""
+        return "down" if self.needed == 1 else "up to one pod short"

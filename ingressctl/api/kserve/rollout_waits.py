@@ -50,6 +50,11 @@ class Lack(Enum):
     QUOTA = "raise that ResourceQuota"
     NODE = "add a node that fits"
     GATE = "ask the queue that set the scheduling gate to admit the pod"
+    SCHEDULER = "read the pod's Events, and check its scheduler's queue and its ResourceClaims"
+    VOLUME = (
+        "read the pod's Events; a ReadWriteOnce volume cannot be attached to a second node, so use "
+        "ReadOnlyMany"
+    )
     ADMISSION = "correct the pod, or the webhook or policy that refuses it"
 
 
@@ -60,9 +65,9 @@ class Shortage(NamedTuple):
     message: str
 
     @property
-    def is_capacity(self) -> bool:
-        """Whether more quota or another node would end it."""
-        return self.lack in (Lack.QUOTA, Lack.NODE)
+    def lacks_room(self) -> bool:
+        """Whether it may end if another pod of the service goes."""
+        return self.lack is not Lack.ADMISSION
 
     def __str__(self) -> str:
         return f"{self.message}; {self.lack.value}"

@@ -11,10 +11,11 @@ import msgspec
 from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.formats.proxy_stats import Gateway
 from ingressctl.api.formats.request_metrics import Series
+from ingressctl.api.formats.timestamps import format_timestamp
 from ingressctl.api.kserve import rollout_plans
 from ingressctl.api.kserve.gate_tallies import Counters, Sample, Tally
 from ingressctl.api.kserve.rollout_plans import Compare, Plan, PlanError
-from ingressctl.api.kserve.rollout_sizes import Size, Time
+from ingressctl.api.kserve.rollout_sizes import Edits, Size, Time
 from ingressctl.api.kserve.rollout_waits import STABLE_DOWN, STABLE_LOST, Reason, Wait
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, annotations_of, ref_of
@@ -182,6 +183,9 @@ class Progress(msgspec.Struct, frozen=True, omit_defaults=True, rename="camel"):
     """A hash of the part of `model` that the service's own spec has, without its runtime."""
     changed_runtime: str = ""
     """The runtime, if its edit made this model of a spec that was accepted or under test."""
+    edits: Edits | None = None
+    fixed_pods: int = 0
+    """The canary's size, if KServe sets it from the spec although the service may need more."""
 
     @property
     def share(self) -> int:
@@ -220,6 +224,11 @@ class Progress(msgspec.Struct, frozen=True, omit_defaults=True, rename="camel"):
             parts.append(_describe_pods(self.size))
         elif self.size and self.size.waiting_for not in self.message:
             parts.append(f"waiting for {self.size.waiting_for}")
+        if self.size and self.size.outage_since:
+            since = format_timestamp(self.size.outage_since)
+            parts.append(f"the service has been {self.size.describe_outage()} since {since}")
+        if self.fixed_pods:
+            parts.append(f"KServe keeps the canary at {self.fixed_pods} pod(s) until its promotion")
         for gate, bound in self.latency_bounds.items():
             parts.append(f"gate {gate} checks {bound:g}s, the next bound of the gateway's buckets")
         # Earlier releases stored the outage as part of the message.
@@ -296,8 +305,10 @@ class Progress(msgspec.Struct, frozen=True, omit_defaults=True, rename="camel"):
     def describe_overload(self) -> str:
         """Return why the stable version cannot take all traffic at once, or ""."""
         size = self.size
-        if self.is_complete or not (size and size.missing and (self.share or size.leaving)):
+        if not (size and size.missing and (self.share or size.leaving)):
             return ""
+        if size.is_stable_stopped:
+            return "the stable version has no pod, so the service is down until it has started"
         return (
             f"the stable version has {size.needed - size.missing} of the {size.needed} ready pods "
             "that all traffic takes, so requests can fail until it has grown back"
@@ -347,6 +358,8 @@ class ComparisonJob(msgspec.Struct, frozen=True):
     paths: Mapping[str, str]
     """The path for each request format, and under "" the one for any other."""
     component: str = "predictor"
+    answers: Literal["live", "record", "replay"] = "live"
+    """Whether the stable version's answers are only recorded, or taken from that recording."""
 
 
 class RolloutState(msgspec.Struct, frozen=True):
@@ -393,6 +406,10 @@ class RolloutState(msgspec.Struct, frozen=True):
     """Whether a pod finds no room, which can make the service unready although it serves."""
     is_blocked: bool = False
     """Whether `wait` also keeps a held canary from its first step."""
+    is_stop_due: bool = False
+    """Whether the stable version's last pod is to stop, once nothing needs its answers."""
+    has_answers: bool = False
+    """Whether the controller has recorded the stable version's answers for the comparison."""
 
     @property
     def may_start(self) -> bool:
@@ -456,6 +473,8 @@ def move_to_step(plan: Plan, step: int, progress: Progress) -> Progress:
         size=progress.size,
         own_spec=progress.own_spec,
         changed_runtime=progress.changed_runtime,
+        edits=progress.edits,
+        fixed_pods=progress.fixed_pods,
     )
 
 

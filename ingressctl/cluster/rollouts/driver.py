@@ -14,6 +14,7 @@ from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref
 from ingressctl.cluster.background_task import PerOwnerTask
 from ingressctl.cluster.rollouts import progress_writes
+from ingressctl.cluster.rollouts.comparison.recordings import Recording, Recordings
 from ingressctl.cluster.rollouts.gate_comparer import GateComparer
 from ingressctl.cluster.rollouts.gate_reader import GateReader
 from ingressctl.cluster.telemetry.rollout_metrics import RolloutCollector
@@ -61,6 +62,7 @@ class RolloutDriver(PerOwnerTask[_PendingCheck | _PendingComparison | _PendingWa
         super().__init__()
         self._metrics = metrics or RolloutCollector()
         self._gates, self._requeue, self._comparer = gates, requeue, comparer
+        self._recordings = Recordings()
 
     def advance(
         self, obj: Raw, result: ReconcileResult, plan: WritePlan, *, delay: float, now: datetime
@@ -75,10 +77,14 @@ class RolloutDriver(PerOwnerTask[_PendingCheck | _PendingComparison | _PendingWa
             self._metrics.record_bypass(ref, is_bypassed)
             return plan
         state, check = progress_writes.wait_for_routes(state, result, delay), None
-        if state.idle_canary:
+        state = self._add_answers(ref, state)
+        if _has_lost_answers(state):
+            super().forget(ref)
+            decision = step_machine.restart_for_answers(state, now)
+        elif state.idle_canary:
             self._wake(ref, state.idle_canary)
             decision = step_machine.decide(state, None, now)
-        elif state.comparison_job:
+        elif state.comparison_job and not (state.is_stop_due and state.has_answers):
             decision = self._decide_by_comparison(ref, state, state.comparison_job, now)
         else:
             check = self._take_check(ref, state)
@@ -98,11 +104,13 @@ class RolloutDriver(PerOwnerTask[_PendingCheck | _PendingComparison | _PendingWa
         super().forget(ref)
         self._gates.forget(ref)
         self._metrics.forget(ref)
+        self._recordings.forget(ref)
 
     def step_down(self) -> None:
         """Cancel all gate checks. The next leader exports the rollouts."""
         self._metrics.clear()
         self._gates.clear()
+        self._recordings.clear()
         for ref in tuple(self._owners):
             self.forget(ref)
 
@@ -116,6 +124,19 @@ class RolloutDriver(PerOwnerTask[_PendingCheck | _PendingComparison | _PendingWa
         task = asyncio.create_task(work)
         task.add_done_callback(lambda done: None if done.cancelled() else self._requeue(ref))
         return task
+
+    def _add_answers(self, ref: Ref, state: RolloutState) -> RolloutState:
+        if not (state.progress.phase == "Progressing" and state.progress.needs_comparison):
+            self._recordings.forget(ref)
+        return replace(state, has_answers=bool(self._recordings.get(ref, _identify_answers(state))))
+
+    def _select_recording(
+        self, ref: Ref, state: RolloutState, job: ComparisonJob
+    ) -> Recording | None:
+        if job.answers == "record":
+            return self._recordings.start(ref, _identify_answers(state))
+        is_replayed = job.answers == "replay"
+        return self._recordings.get(ref, _identify_answers(state)) if is_replayed else None
 
     def _wake(self, ref: Ref, backend: ComparedBackend) -> None:
         pending = self._owners.get(ref)
@@ -136,6 +157,8 @@ class RolloutDriver(PerOwnerTask[_PendingCheck | _PendingComparison | _PendingWa
             super().forget(ref)
             pending = None
         if pending and pending.task.done():
+            if job.answers == "record":  # it has failed, because the answers are missing
+                self._recordings.forget(ref)
             decision = Decision(step_machine.apply_comparison(state, pending.task.result(), now))
         else:
             decision = step_machine.decide(state, None, now)
@@ -144,7 +167,8 @@ class RolloutDriver(PerOwnerTask[_PendingCheck | _PendingComparison | _PendingWa
             message = f"waiting for {pending.waiting_for}"
             decision = Decision(replace(decision.progress, message=message))
         if decision.needs_check and pending is None and self._comparer:
-            work = self._comparer.compare(ref, job, partial(self._report_wait, ref))
+            recording = self._select_recording(ref, state, job)
+            work = self._comparer.compare(ref, job, partial(self._report_wait, ref), recording)
             self._owners[ref] = _PendingComparison(key, self._start(ref, work))
         return decision
 
@@ -176,6 +200,18 @@ class RolloutDriver(PerOwnerTask[_PendingCheck | _PendingComparison | _PendingWa
             return None
         del self._owners[ref]
         return pending.task.result()
+
+
+def _identify_answers(state: RolloutState) -> tuple[object, ...]:
+    """Each model and attempt records anew, because the requests may have changed with it."""
+    return state.names["stable"], state.progress.revision
+
+
+def _has_lost_answers(state: RolloutState) -> bool:
+    progress, size = state.progress, state.progress.size
+    is_down = size and size.is_stable_stopped and size.outage_since
+    is_due = progress.phase == "Progressing" and progress.needs_comparison
+    return bool(is_down) and is_due and not state.has_answers
 
 
 def _list_values(state: RolloutState, check: GateCheck | None) -> dict[str, float] | None:

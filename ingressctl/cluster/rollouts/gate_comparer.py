@@ -5,6 +5,7 @@ from __future__ import annotations
 import asyncio
 import logging
 from collections.abc import Callable, Mapping
+from functools import partial
 from http import HTTPStatus
 
 from yarl import URL
@@ -20,7 +21,8 @@ from ingressctl.cluster.client.api_errors import ApiStatusError
 from ingressctl.cluster.client.rest import RestClient, TransportError
 from ingressctl.cluster.fairness import NestedLimiter
 from ingressctl.cluster.rollouts.comparison import answering_pods
-from ingressctl.cluster.rollouts.comparison.replay import CANARY, Bounds, Replay
+from ingressctl.cluster.rollouts.comparison.recordings import NoMemoryError, Recording
+from ingressctl.cluster.rollouts.comparison.replay import CANARY, STABLE, Bounds, Replay
 from ingressctl.cluster.rollouts.comparison.sender import Endpoint, Sender
 from ingressctl.cluster.rollouts.comparison.worker import Worker, WorkerError
 from ingressctl.core.kinds import CONFIG_MAP
@@ -62,20 +64,32 @@ class GateComparer:
         self._worker = Worker()
 
     async def compare(
-        self, owner: Ref, job: ComparisonJob, report_wait: ReportWait = lambda _: None
+        self,
+        owner: Ref,
+        job: ComparisonJob,
+        report_wait: ReportWait = lambda _: None,
+        recording: Recording | None = None,
     ) -> Comparison:
-        """Return the result of one comparison. Every failure is a result."""
+        """Return the result of one comparison. Every failure is a result.
+
+        To fill a `recording`, the stable version is compared with its own answers. That passes only
+        if they are good enough to judge another model by.
+        """
         try:
-            result = await self._run_on_known_pods(owner.namespace, job, report_wait)
-        except _UnknownPodsError as error:
+            result = await self._run_on_known_pods(owner.namespace, job, report_wait, recording)
+        except (_UnknownPodsError, NoMemoryError) as error:
             result = Comparison("Inconclusive", str(error))
         except (ApiStatusError, TransportError, RequestError, WorkerError) as error:
             summary = _describe_unreadable(job.spec.config_map, error)
             result = Comparison("Inconclusive", summary, unreadable=True)
         except Exception as bug:  # its text may quote a body
             result = Comparison("Inconclusive", f"internal error ({type(bug).__name__})")
+        if recording and job.answers == "record":
+            recording.is_complete = result.result == "Passed"
+            result = result if recording.is_complete else replace(result, result="Inconclusive")
+        action = "recorded a stable version" if job.answers == "record" else "compared a canary"
         keys = {"object": str(owner), "result": result.result, "summary": result.summary}
-        LOG.info("compared a canary", extra={"keys": keys})
+        LOG.info(action, extra={"keys": keys})
         return result
 
     async def wake(self, namespace: str, backend: ComparedBackend) -> None:
@@ -93,10 +107,14 @@ class GateComparer:
         await self._worker.close()
 
     async def _run_on_known_pods(
-        self, namespace: str, job: ComparisonJob, report_wait: ReportWait
+        self,
+        namespace: str,
+        job: ComparisonJob,
+        report_wait: ReportWait,
+        recording: Recording | None,
     ) -> Comparison:
         """Return a result only if each Service had the pods of one template before and after."""
-        backends = (job.stable, job.canary)
+        backends = (job.stable, job.canary) if job.answers == "live" else (job.canary,)
         deadline = asyncio.get_running_loop().time() + job.spec.timeout.total_seconds()
         templates = [
             await self._wait_for_one_template(namespace, backend, deadline, report_wait)
@@ -104,7 +122,7 @@ class GateComparer:
         ]
         report_wait("")
         await asyncio.sleep(self._settle)  # a proxy that lacks the new pods would waste an attempt
-        result = await self._run_in_slot(namespace, job)
+        result = await self._run_in_slot(namespace, job, recording)
         for backend, template in zip(backends, templates, strict=True):
             pods = await self._list_pods(namespace, backend)
             if name := answering_pods.find_other_pod(pods, template):
@@ -133,22 +151,31 @@ class GateComparer:
         except (ApiStatusError, TransportError) as error:
             raise _UnknownPodsError(f"cannot list the pods of {backend.host}: {error}") from None
 
-    async def _run_in_slot(self, namespace: str, job: ComparisonJob) -> Comparison:
+    async def _run_in_slot(
+        self, namespace: str, job: ComparisonJob, recording: Recording | None
+    ) -> Comparison:
         try:
             async with self._small_slots.hold(namespace):
-                return await self._run(namespace, job, is_small=True)
+                return await self._run(namespace, job, recording, is_small=True)
         except _TooLargeError:
             pass  # leaving this block frees the requests, which the traceback refers to
         async with self._large_slots.hold(namespace):
-            return await self._run(namespace, job, is_small=False)
+            return await self._run(namespace, job, recording, is_small=False)
 
-    async def _run(self, namespace: str, job: ComparisonJob, *, is_small: bool) -> Comparison:
+    async def _run(
+        self, namespace: str, job: ComparisonJob, recording: Recording | None, *, is_small: bool
+    ) -> Comparison:
         spec = job.spec
-        loaded, skipped = await self._load_requests(namespace, job)
+        if recording and job.answers == "replay":
+            loaded, skipped = recording.requests, ""
+        else:
+            loaded, skipped = await self._load_requests(namespace, job)
         requests = comparison_gate.select_component(loaded, job.component)
         size = sum(len(request.content) + _REQUEST_OVERHEAD_BYTES for request in loaded)
         if is_small and size > SMALL_REQUESTS_BYTES:
             raise _TooLargeError
+        if recording and job.answers == "record":
+            recording.start(requests)
         sender = Sender(
             (
                 self._build_endpoint(job.stable, job.paths),
@@ -160,6 +187,13 @@ class GateComparer:
         )
 
         async def send(side: int, request: Request) -> Response:
+            if recording and job.answers == "record":
+                return await recording.record(request, partial(call, STABLE, request))
+            if recording and side == STABLE:
+                return recording.replay(request)
+            return await call(side, request)
+
+        async def call(side: int, request: Request) -> Response:
             await self._take_turn(namespace)
             response = await sender.send(side, request)
             if is_small and response.status and response.failure:  # it exceeds `max_bytes`

@@ -19,7 +19,7 @@ from ingressctl.sources import registry
 KSERVE = "serving.kserve.io"
 
 QUOTAS = Resource("", "ResourceQuota", "resourcequotas", ("v1",))
-"""Read only to explain why KServe does not apply the edit that a rollout waits for."""
+"""Read only to learn whether a rollout has room for another pod."""
 LEASES = Resource("coordination.k8s.io", "Lease", "leases", ("v1",))
 """Not in `RESOURCES`: Leases are read only to detect Knative's own controller."""
 

@@ -177,6 +177,7 @@ COMPONENTS = Role(
         _allow_write(SCALED_OBJECT),
         _allow_read(CONFIG_MAP),
         _allow_write(CONFIG_MAP),
+        permissions.allow_read(kinds.QUOTAS),
     ),
     (WORKLOADS,),
 )

@@ -79,10 +79,10 @@ class RolloutsCluster(KServeCluster):
 
 
 class KServeTeam(Team):
-    def __init__(self, cluster):
+    def __init__(self, cluster, *prepare):
         if not cluster.has_routes:  # the stand-in for KServe writes no route of its own
             self.host = Desired("", "").format_host(PREDICTOR.name)
-        super().__init__(cluster, "Knative")
+        super().__init__(cluster, "Knative", *prepare)
 
     @property
     def percent_field(self):

@@ -19,8 +19,7 @@ from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader
 from ingressctl.finding_codes import codes
 from ingressctl.rollouts.pools import divide_up
-from ingressctl.sources.kserve.rollouts import scopes
-from ingressctl.sources.kserve.rollouts.deployments import sizes
+from ingressctl.sources.kserve.rollouts import pod_pools, scopes
 
 
 def check_wait(obj: Raw, now: datetime | None) -> Iterator[Finding]:
@@ -42,7 +41,7 @@ def check_surge(obj: Raw, reader: Reader) -> Iterator[Finding]:
     """Report a `maxSurge` for Deployments that another controller sizes."""
     plan = rollouts.read_plan(obj)
     scope = scopes.build(obj, reader) if plan and plan.max_surge else None
-    if scope and scope.is_standard and not sizes.can_scale(scope):
+    if scope and scope.is_standard and not pod_pools.can_scale(scope):
         sizer = "an external autoscaler" if reader.settings.manages_workloads else "KServe"
         yield Finding.of(codes.MAX_SURGE_IGNORED, scope.service.ref, path=PLAN_PATH, sizer=sizer)
 

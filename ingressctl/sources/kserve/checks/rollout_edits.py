@@ -19,7 +19,12 @@ from ingressctl.api.traffic import FULL_PERCENT
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.finding_codes import codes
-from ingressctl.sources.kserve.checks import component_pairs, config_edits, plan_copies
+from ingressctl.sources.kserve.checks import (
+    component_pairs,
+    config_edits,
+    plan_copies,
+    rollout_outages,
+)
 from ingressctl.sources.kserve.inferenceservice import validation
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
 from ingressctl.sources.kserve.inferenceservice.status import revisions
@@ -60,6 +65,7 @@ def check(obj: Raw, old: Raw, reader: Reader) -> Iterator[Finding]:
     if plan:
         yield from _check_skip(before, after, plan)
         yield from _check_other_components(before, after, plan)
+        yield from rollout_outages.check_edit(before, after, plan)
     else:
         yield from _check_removal(before, after)
     if progress := rollouts.read_progress(old):
@@ -96,7 +102,7 @@ def _check_overload(
 ) -> Iterator[Finding]:
     """Report an edit that returns the canary's traffic faster than the stable version can grow."""
     problem = progress.describe_overload()
-    if not problem:
+    if not problem or _has_given_last_pod(progress):
         return
     progress = replace(progress, model=_identify_in_spec(before, progress))
     has_plan, has_model = bool(rollouts.read_plan(after.service.raw)), _has_model(after, progress)
@@ -113,11 +119,16 @@ def _check_overload(
         )
 
 
+def _has_given_last_pod(progress: Progress) -> bool:
+    """No order of edits avoids that outage, which `rollout_outages` reports."""
+    return progress.size is not None and progress.size.is_stable_stopped
+
+
 def _check_promotion(
     before: ServiceScope, after: ServiceScope, progress: Progress
 ) -> Iterator[Finding]:
     """Report a promotion that needs a second set of pods, where the first one barely fit."""
-    if not (after.is_standard and progress.has_exchanged):
+    if not (after.is_standard and progress.has_exchanged) or _has_given_last_pod(progress):
         return
     old, new = (model_identity.identify_component(scope, "predictor") for scope in (before, after))
     is_promoted = old != new == _identify_in_spec(before, progress)
@@ -272,10 +283,10 @@ def _check_rejected(
         return  # this edit tries the model again, or accepts it
     if _is_accepted(after, plan, progress.model):
         return
+    # In Knative mode, the bounds also apply to the revision that serves.
+    shared = () if after.is_standard else ("canaryTrafficPercent", "minReplicas", "maxReplicas")
     old, new = (
-        omit_keys(
-            target.get_spec(scope.service, scope.mode, progress.canary), "canaryTrafficPercent"
-        )
+        omit_keys(target.get_spec(scope.service, scope.mode, progress.canary), *shared)
         for scope in (before, after)
     )
     if fields := sorted(key for key in {*old, *new} if old.get(key) != new.get(key)):

@@ -21,12 +21,14 @@ if TYPE_CHECKING:
         canary_sizes,
         grpc_gates,
         rollout_edits,
+        rollout_outages,
         rollout_results,
     )
 else:
     canary_sizes = DeferredModule("ingressctl.sources.kserve.checks.canary_sizes")
     grpc_gates = DeferredModule("ingressctl.sources.kserve.checks.grpc_gates")
     rollout_edits = DeferredModule("ingressctl.sources.kserve.checks.rollout_edits")
+    rollout_outages = DeferredModule("ingressctl.sources.kserve.checks.rollout_outages")
     rollout_results = DeferredModule("ingressctl.sources.kserve.checks.rollout_results")
 
 _review = rollout_edits.review  # named here, so that the webhook loads it at startup
@@ -50,6 +52,9 @@ def check(context: KServeContext) -> Iterator[Finding]:
         yield from canary_sizes.check_wait(obj, context.simulation.now)
         step = context.steps.get(service.ref)
         state = step.outcome.rollout if step else None
+        yield from rollout_outages.check_plan(
+            obj, state.progress if state else None, context.reader
+        )
         if state:
             current = context.snapshot.get(service.ref) or obj
             yield from rollout_results.check(current, state.progress, context.reader)

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable, Mapping, Sequence
-from datetime import datetime
+from datetime import datetime, timedelta
 
 from ingressctl.api.formats.mappings import get_mapping, get_text, list_items, select_keys
 from ingressctl.api.formats.merge_patch import apply_merge_patch
@@ -27,13 +27,15 @@ REPORT_SECONDS = 5
 """The time that the kubelet gets to report a change of a container."""
 HANG_SECONDS = 20
 """Before Kubernetes 1.35, a kubelet that restarts marks its pods unready until their next probe."""
+STALL_TIME = timedelta(minutes=2)
 
+_LACKS = {"Unschedulable": Lack.NODE, "SchedulingGated": Lack.GATE}
 _REFUSED_POD = re.compile(r'^pods "[^"]*" is forbidden: ')
 _OVER_QUOTA = "exceeded quota"
 _MAX_MESSAGE_LENGTH = 400
 _METADATA = "name namespace uid resourceVersion creationTimestamp deletionTimestamp".split()
 _LABELS = (names.SERVICE_LABEL, keys.SERVICE, keys.REVISION, "app", TEMPLATE_LABEL)
-_CONDITIONS = ("Ready", "PodScheduled", "DisruptionTarget")
+_CONDITIONS = ("Ready", "PodScheduled", "PodReadyToStartContainers", "DisruptionTarget")
 _CONTAINER_FIELDS = ("name", "ready", "restartCount", "state", "lastState")
 _NODE_FAILURES = {"Unknown", "ContainerStatusUnknown"}
 """The reasons with which a container ends if its node restarts."""
@@ -48,7 +50,7 @@ class Health(Value, frozen=True):
     interrupted: frozenset[str]
     """The pods whose count last rose because their node restarted, which is no fault of theirs."""
     unschedulable: Shortage | None
-    """Why a pod has no node."""
+    """Why a pod has no node, or cannot start on it."""
     hanging: Mapping[str, datetime] = {}
     """Since when each pod has been unready without an exit. `crashes` includes that."""
 
@@ -95,11 +97,48 @@ def observe(pods: Iterable[Raw], probe_seconds: float = 0) -> Health:
         if reasons and reasons <= _NODE_FAILURES and name not in hanging:
             interrupted.add(name)
         scheduled = conditions.get_condition(status, "PodScheduled")
-        if scheduled.get("reason") == "Unschedulable":
-            unschedulable = _build_shortage(Lack.NODE, scheduled.get("message") or "Unschedulable")
-        elif scheduled.get("status") == "False" and unschedulable is None:
-            unschedulable = _build_shortage(Lack.GATE, scheduled.get("message") or "not scheduled")
+        lack = _LACKS.get(scheduled.get("reason") or "", Lack.SCHEDULER)
+        if lack is Lack.NODE or (scheduled.get("status") == "False" and unschedulable is None):
+            message = scheduled.get("message") or scheduled.get("reason") or "not scheduled"
+            unschedulable = _build_shortage(lack, message)
     return Health(frozenset(ready), crashes, frozenset(interrupted), unschedulable, hanging)
+
+
+def add_stall(health: Health, pods: Iterable[Raw], reader: Reader, now: datetime | None) -> Health:
+    """Add a pod that has stayed Pending for `STALL_TIME`, although no condition gives a cause."""
+    for pod in filter(is_active, pods) if now and not health.unschedulable else ():
+        status, name = get_mapping(pod, "status"), ref_of(pod).name
+        if not _is_scheduled(status):
+            stall = Shortage(Lack.SCHEDULER, f"no scheduler has reported on pod {name}")
+        elif conditions.get_status(status, "PodReadyToStartContainers") == "False":
+            stall = Shortage(Lack.VOLUME, f"pod {name} has a node, but no volumes or network yet")
+        else:
+            continue
+        scheduled = conditions.get_condition(status, "PodScheduled").get("lastTransitionTime")
+        since = parse_timestamp(scheduled or get_text(pod, "metadata", "creationTimestamp"))
+        if now and since and now >= since + STALL_TIME:
+            return replace(health, unschedulable=stall)
+        if now and since:
+            reader.requeue_after((since + STALL_TIME - now).total_seconds())
+    return health
+
+
+def count_room(pods: Iterable[Raw], reader: Reader, now: datetime | None) -> tuple[int, str]:
+    """Return the pods that take up room, and the name of one that fails to terminate.
+
+    That one is not counted, so that nothing waits for it. A ResourceQuota does not count it either.
+    """
+    counted, overdue = [], ""
+    for pod in pods:
+        deadline = parse_timestamp(get_text(pod, "metadata", "deletionTimestamp"))
+        remaining = (deadline + STALL_TIME - now).total_seconds() if deadline and now else None
+        if remaining is not None and remaining <= 0:
+            overdue = ref_of(pod).name
+            continue
+        if remaining:
+            reader.requeue_after(remaining)
+        counted.append(pod)
+    return count_placed(counted), overdue
 
 
 def find_shortage(health: Health, refusal: str) -> Shortage | None:

@@ -58,16 +58,18 @@ def add_job(scope: ServiceScope, state: RolloutState) -> RolloutState:
     if spec is None or progress.phase != "Progressing" or not progress.needs_comparison:
         return state
     try:
-        stable, canary = (_locate(scope, state.names[side]) for side in ("stable", "canary"))
+        stable = _locate(scope, state.names["stable"])
+        canary = stable if state.is_stop_due else _locate(scope, state.names["canary"])
     except _UnreachableError as error:
         return replace(state, wait=state.wait or Wait(Reason.CONFIGURATION, str(error)))
     component = "predictor" if scope.is_standard else progress.canary
     paths = {"": spec.path} if spec.path else _list_paths(scope, component)
-    return replace(
-        state,
-        comparison_job=ComparisonJob(spec, stable, canary, paths, component),
-        wait=state.wait or _check_stable(scope, state.names["stable"]),
-    )
+    job = ComparisonJob(spec, stable, canary, paths, component)
+    if progress.size and progress.size.is_stable_stopped:
+        return replace(state, comparison_job=replace(job, answers="replay"))
+    job = replace(job, answers="record" if state.is_stop_due else "live")
+    wait = state.wait or _check_stable(scope, state.names["stable"])
+    return replace(state, comparison_job=job, wait=wait)
 
 
 def _locate(scope: ServiceScope, name: str) -> ComparedBackend:

@@ -163,7 +163,8 @@ def add_series(
     """Return the state with the canary's series. A step with traffic waits until there are some."""
     if obstacle and state.plan.gates and not state.progress.is_accepted:
         return state.block(_wait_for_metrics(obstacle))
-    if state.progress.held and state.may_start and not state.progress.needs_comparison:
+    is_next = state.is_stop_due or not state.progress.needs_comparison
+    if state.progress.held and state.may_start and is_next:
         return _add_stable_series(scope, state)
     if (state.wait and not state.share) or not state.plan.has_built_in_gates:
         return state

@@ -16,7 +16,7 @@ from ingressctl.api.records import replace
 from ingressctl.core.results.outcome import Finding, Outcome
 from ingressctl.finding_codes import codes
 from ingressctl.rollouts import verdicts
-from ingressctl.rollouts.sizing import Sizing
+from ingressctl.rollouts.pools import Sizing
 from ingressctl.rollouts.verdicts import History
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
 from ingressctl.sources.kserve.rollouts import (
@@ -130,7 +130,7 @@ def _roll_out(
     outcome, state = adapter.route(plan, replace(progress, weight=sizing.share), sizing)
     if outcome.errors and is_new:
         return outcome  # a spec that cannot be built starts no rollout
-    outcome = adapter.complete(outcome, pod_pools.add_size(state, progress, sizing), sizing)
+    outcome = adapter.complete(outcome, pod_pools.add_size(scope, state, progress, sizing), sizing)
     wait = _TRANSFORMER_SPLIT if blocked else next_stable.find_wait(progress)
     if not (wait and outcome.rollout) or progress.phase == "RolledBack":
         return outcome

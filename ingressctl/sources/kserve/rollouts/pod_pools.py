@@ -2,36 +2,75 @@
 
 from __future__ import annotations
 
+from datetime import datetime
+
 from ingressctl.api.kserve import rollouts
 from ingressctl.api.kserve.rollout_sizes import Size
-from ingressctl.api.kserve.rollout_waits import Reason
+from ingressctl.api.kserve.rollout_waits import Reason, Shortage, Wait
 from ingressctl.api.kserve.rollouts import Progress, RolloutState
 from ingressctl.api.records import replace
-from ingressctl.rollouts import sizing
-from ingressctl.rollouts.pools import Pool, Split
-from ingressctl.rollouts.sizing import Sizing
+from ingressctl.api.refs import Raw
+from ingressctl.api.traffic import FULL_PERCENT
+from ingressctl.rollouts import last_pod, sizing
+from ingressctl.rollouts.pools import Pool, Sizing, Split
+from ingressctl.sources.kserve.common.autoscaling import CLASS_ANNOTATION
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
+from ingressctl.sources.kserve.rollouts import outage_consent, quotas
+
+
+def can_scale(scope: ServiceScope) -> bool:
+    """Return whether ingressctl sets the sizes of the service's revisions or Deployments."""
+    is_external = scope.service.annotations.get(CLASS_ANNOTATION) == "external"
+    return not scope.is_standard or ("workloads" in scope.reader.settings.write and not is_external)
+
+
+def has_no_spare(scope: ServiceScope) -> bool:
+    """Return whether the service's plan has a `maxSurge: 0` that applies."""
+    plan = rollouts.read_plan(scope.service.raw)
+    return bool(plan and plan.max_surge and plan.max_surge.is_zero) and can_scale(scope)
+
+
+def explain_first_pod(scope: ServiceScope, shortage: Shortage) -> str:
+    """Return the cause and the remedies for a canary that has no pod yet."""
+    if has_no_spare(scope) or not (shortage.lacks_room and can_scale(scope)):
+        return str(shortage)
+    return f"{shortage}, or set maxSurge: 0 in the plan, which stops a stable pod first"
 
 
 def build_split(
-    scope: ServiceScope, stable: Pool, canary: Pool, progress: Progress, stored: Progress | None
+    scope: ServiceScope,
+    pools: tuple[Pool, Pool],
+    pod: Raw,
+    progress: Progress,
+    stored: Progress | None,
 ) -> Split:
-    """Return the two versions with the shares and the clocks of the progress."""
+    """Return the stable version and the canary, whose pods have the spec `pod`."""
     plan, same = rollouts.read_plan(scope.service.raw), _select_same(progress, stored)
-    size = same.size if same else None
+    size, weight = same.size if same else None, progress.weight
     is_rejected = progress.phase == "RolledBack"
+    if plan and size and size.is_stable_stopped:  # there is no split
+        weight = 0 if progress.held or is_rejected or not plan.steps[-1].weight else FULL_PERCENT
+    is_sized = not progress.is_complete or (stored and stored.size)
+    room = quotas.find_room(scope, pod) if is_sized else None
     return Split(
-        stable,
-        canary,
-        progress.weight,
+        *pools,
+        weight,
         served=same.share if same else 0,
         is_open=not is_rejected,
         settled=size.settled_share if size and not size.leaving else None,
         is_gradual=progress.is_gradual or not is_rejected,
         max_surge=plan.max_surge if plan else None,
-        paused_since=progress.serving_since if progress.is_open else None,
-        short_since=same.short_since if same else None,
+        may_stop_stable=outage_consent.may_stop_stable(scope, progress.canary),
+        may_stop_canary=outage_consent.may_stop_canary(scope, progress.canary),
+        room=room.pods if room else None,
+        can_scale=can_scale(scope),
     )
+
+
+def promote(split: Split, serving: Pool, former: Pool) -> Split:
+    """Return the split after a success, in which the former canary is the stable version."""
+    promoted = replace(split, stable=serving, canary=former, is_promoted=True)
+    return replace(promoted, weight=0, served=0, settled=None, is_open=False)
 
 
 def _select_same(progress: Progress, stored: Progress | None) -> Progress | None:
@@ -46,8 +85,8 @@ def decide(
         return Sizing(progress.weight)
     size = stored.size if stored else None
     same = _select_same(progress, stored)
-    if size and split.is_open and not (same or size.leaving):  # a new rollout has its own exchange
-        size = Size(size.needed, size.measured, wanted=size.wanted, release_at=size.release_at)
+    if size and split.is_open and not split.served and (size.leaving or not same):
+        size = _pass_on(size, scope.now)
     result = sizing.decide(split, size, scope.now)
     if scope.reader.snapshot.is_live:
         if result.due and result.due > scope.now:
@@ -56,18 +95,49 @@ def decide(
     # A preview shows the end of a change, but keeps the limit that the controller has set.
     if same is None or same.weight != progress.weight:
         return Sizing(progress.weight)
-    if result.size and result.size.release_at and not (same.size and same.size.release_at):
+    if not (same.size and result.size) or not (split.is_open or same.size.basis):
         return Sizing(progress.weight)
-    is_limited = same.wait == Reason.PODS
-    return replace(result, share=same.share if is_limited else progress.weight)
+    is_limited = same.wait == Reason.PODS or same.size.is_stable_stopped
+    return replace(result, share=same.share if is_limited else progress.weight, is_stop_due=False)
 
 
-def add_size(state: RolloutState, progress: Progress, result: Sizing) -> RolloutState:
+def _pass_on(size: Size, now: datetime) -> Size:
+    """Return the size for a new rollout, which has its own exchange unless one is being undone."""
+    if size.is_stable_stopped:
+        return last_pod.restart_stable(size, now)
+    if size.is_stable_restarting or size.leaving:
+        return size
+    return Size(size.needed, size.measured, outage_since=size.outage_since)
+
+
+def add_size(
+    scope: ServiceScope, state: RolloutState, progress: Progress, result: Sizing
+) -> RolloutState:
     """Complete a state that was observed at the limited share with the step's own weight."""
-    sized = replace(state.progress, weight=progress.weight, size=result.size)
+    edits = outage_consent.record(scope, progress, result)
+    sized = replace(state.progress, weight=progress.weight, size=result.size, edits=edits)
     state = replace(state, progress=sized, has_shortage=result.has_shortage)
-    if result.wait and result.leaving_share:
+    if result.size and result.size.needed == 1 and has_no_spare(scope) and result.size.wanted:
+        return _add_last_pod(state, result)
+    if result.wait and result.wait.reason in (Reason.DRAINING, Reason.STABLE):
         return state.block(result.wait)
     if result.wait and (state.wait is None or state.wait.reason == Reason.GATEWAY):
         return replace(state, wait=result.wait)
     return state
+
+
+def _add_last_pod(state: RolloutState, result: Sizing) -> RolloutState:
+    """A version that the rollout has stopped is not down, and no wait for its pods applies."""
+    progress, size = state.progress, result.size
+    if size and (size.is_stable_stopped or size.is_stable_restarting):
+        state = replace(state, is_stable_down=False)
+    if result.is_stop_due and not state.plan.steps[-1].weight:
+        subject = "a step above 0%, because the canary can get the only pod only with all traffic"
+        return state.block(Wait(Reason.CONFIGURATION, subject))
+    needs_stable = not progress.is_accepted and (state.plan.compare or state.plan.gates)
+    if result.is_stop_due and not (result.wait and needs_stable):
+        held = rollouts.hold(progress) if progress.phase == "Progressing" else progress
+        return replace(
+            state, progress=held, wait=None, is_blocked=False, is_updated=True, is_stop_due=True
+        )
+    return state.block(result.wait) if result.wait else state

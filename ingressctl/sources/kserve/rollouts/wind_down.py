@@ -28,7 +28,7 @@ def size_predictor(scope: ServiceScope, stored: Progress | None) -> Progress | N
         return None
     idle = _build_idle(stored)
     sizing = sizes.decide(scope, idle, stored)
-    sizes.apply(scope, idle.canary, sizing)
+    sizes.apply(scope, idle, sizing)
     return replace(idle, size=sizing.size) if sizing.size else None
 
 

@@ -25,11 +25,9 @@ from ingressctl.sources.kserve.inferenceservice.podspec.predictor_pod import Res
 from ingressctl.sources.kserve.inferenceservice.workloads import split_bypass
 from ingressctl.sources.kserve.pods import strategic_merge
 
+AUTOSCALING_FIELDS = ("scaleTarget", "scaleMetric", "scaleMetricType", "autoScaling")
 NOT_INHERITED = frozenset(
-    (
-        "name minReplicas maxReplicas scaleTarget scaleMetric scaleMetricType autoScaling "
-        "deploymentStrategy"
-    ).split()
+    ("name", "minReplicas", "maxReplicas", *AUTOSCALING_FIELDS, "deploymentStrategy")
 )
 AGENT_FIELDS = ("logger", "batcher")
 

@@ -6,8 +6,9 @@ component with its own stop annotation has no objects.
 
 from __future__ import annotations
 
+from ingressctl.api.formats.mappings import select_keys
 from ingressctl.api.kserve.inferenceservices import STOP_ANNOTATION, Canary
-from ingressctl.api.kserve.rollout_sizes import Scale
+from ingressctl.api.kserve.rollout_sizes import STOPPED, Scale
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, ref_of
 from ingressctl.api.switches import Switch
@@ -143,10 +144,13 @@ def add_canary(
     scale = scope.draft.canary_scales.get(str(canary_spec.predictor.name)) or Scale(
         canaries.compute_canary_replicas(canary_spec, service, reader=reader)
     )
+    written = selected.written
+    if scale.maximum is not None:  # under a plan, it scales as the predictor does
+        written = {**written, **select_keys(stable.written, *canaries.AUTOSCALING_FIELDS)}
     work = workloads.build_workload(
         service,
         "predictor",
-        scale.apply_cap(selected.written),
+        scale.apply_maximum(written),
         pod,
         name=name,
         added_labels={**result.labels, **selected.labels},
@@ -188,12 +192,13 @@ def _add_standard_objects(
     )
     if "workloads" in scope.reader.settings.write:
         is_fixed = autoscalers.has_fixed_replicas(work) or (lacks_metrics and fixed)
+        is_fixed = is_fixed or _is_scaled_to_nothing(scope, work)
         replicas = work.replicas if is_fixed else None
         _add_collector(scope, result, work)
         body = _avoid_restart(deployments.build_deployment(work, rollout, replicas=replicas), scope)
         _add_deployment(scope, result, service, _add_shutdown_defaults(scope, work, body))
         scaler = autoscalers.build_autoscaler(work, reader=scope.reader)
-        if scaler is not None:
+        if scaler is not None and not _is_scaled_to_nothing(scope, work):
             result.add(scaler[1], scaler[0], deployment)
     if lacks_metrics and not fixed:
         refusal = api_validation.format_missing_triggers(work.name)
@@ -206,6 +211,15 @@ def _suggest_scaler(work: Workload) -> str:
     if work.name == work.service.object_name(work.component):
         return f"add autoScaling.metrics, or {annotation} the {work.component}"
     return f"{annotation} the canary's predictor; a canary inherits KEDA, but not its metrics"
+
+
+def _is_scaled_to_nothing(scope: ServiceScope, work: Workload) -> bool:
+    """Return whether a rollout has stopped the pods, which an autoscaler would start again."""
+    service, draft = scope.service, scope.draft
+    if work.name == service.object_name("predictor"):
+        return draft.stable_scale == STOPPED
+    canaries = (item for item in service.canaries if service.canary_name(item) == work.name)
+    return any(draft.canary_scales.get(str(item.predictor.name)) == STOPPED for item in canaries)
 
 
 def _add_deployment(scope: ServiceScope, result: ComponentsResult, service: Raw, body: Raw) -> None:

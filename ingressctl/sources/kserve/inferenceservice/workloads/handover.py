@@ -265,7 +265,9 @@ def _has_enough_pods(scope: ServiceScope, result: ComponentsResult, now: datetim
     """
     name = scope.service.object_name("predictor")
     is_stopped = scope.build_ref(DEPLOYMENT, name) in result.stopped
-    if is_stopped or scaling.get_min_replicas(scope.get_deployment(name)) == 0:
+    is_at_zero = scaling.get_min_replicas(scope.get_deployment(name)) == 0
+    is_restarting = scope.draft.stable_scale is not None and scope.draft.stable_scale.pods > 0
+    if is_stopped or (is_at_zero and not is_restarting):
         return True
 
     usual = _compute_min_available(_get_target_replicas(scope, result))

@@ -47,7 +47,7 @@ def add(scope: ServiceScope, result: ComponentsResult, now: datetime) -> None:
     serving = _add_canaries(scope, result, selected, now) if scope.is_standard else ()
     replicas: int | None
     if scale := scope.draft.stable_scale:
-        replicas, raw = scale.pods, scale.apply_cap(selected.written)
+        replicas, raw = scale.pods, scale.apply_maximum(selected.written)
     else:
         replicas = canaries.compute_stable_replicas(scope.service, serving, reader=scope.reader)
         raw = selected.written

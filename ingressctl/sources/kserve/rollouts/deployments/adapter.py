@@ -10,7 +10,7 @@ from ingressctl.api.records import replace
 from ingressctl.api.traffic import FULL_PERCENT
 from ingressctl.core.kinds import DEPLOYMENT
 from ingressctl.core.results.outcome import Outcome
-from ingressctl.rollouts.sizing import Sizing
+from ingressctl.rollouts.pools import Sizing
 from ingressctl.rollouts.verdicts import History
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
 from ingressctl.sources.kserve.inferenceservice.workloads import promotions
@@ -35,8 +35,8 @@ class DeploymentAdapter:
     def size(self, progress: Progress, stored: Progress | None) -> tuple[Progress, Sizing]:
         """The Deployments take their sizes from the draft."""
         sizing = sizes.decide(self._scope, progress, stored)
-        sizes.apply(self._scope, progress.canary, sizing)
-        return progress, sizing
+        sizes.apply(self._scope, progress, sizing)
+        return replace(progress, fixed_pods=sizes.count_fixed_pods(self._scope, progress)), sizing
 
     def route(
         self, plan: Plan, progress: Progress, _sizing: Sizing

@@ -28,7 +28,7 @@ from ingressctl.sources.kserve.inferenceservice.workloads import (
 )
 from ingressctl.sources.kserve.pods import pod_health
 from ingressctl.sources.kserve.pods.pod_health import TEMPLATE_LABEL, Health
-from ingressctl.sources.kserve.rollouts import target, workload_state
+from ingressctl.sources.kserve.rollouts import pod_pools, target, workload_state
 
 
 def observe(scope: ServiceScope, plan: Plan, progress: Progress, outcome: Outcome) -> RolloutState:
@@ -46,6 +46,7 @@ def observe(scope: ServiceScope, plan: Plan, progress: Progress, outcome: Outcom
     has_started = (is_ready and is_updated) or progress.has_started(name)
     pods = _select_newest(_list_pods(scope, name), has_old_pods) if is_written and status else None
     health, weights = pod_health.observe(pods or ()), _list_weights(scope, outcome, name)
+    health = pod_health.add_stall(health, pods or (), scope.reader, scope.now)
     crashes = pod_health.count_crashes(health, progress.pod_crashes, scope.reader, scope.now)
     # A promoted model keeps the canary's pods and weight until the predictor has loaded it.
     may_serve = has_started or bool(health.ready) or (pods is None and bool(status))
@@ -55,9 +56,10 @@ def observe(scope: ServiceScope, plan: Plan, progress: Progress, outcome: Outcom
         wait = Wait(Reason.KSERVE, f"KServe to update Deployment {name}")
     elif not is_ready:
         subject = f"Deployment {name} to have an available pod"
-        wait = _explain(subject, status, health, has_started=has_started)
+        wait = _explain(scope, subject, status, health, has_started=has_started)
     elif not is_updated:
-        wait = _explain(f"Deployment {name} to finish updating", status, health, has_started=False)
+        subject = f"Deployment {name} to finish updating"
+        wait = _explain(scope, subject, status, health, has_started=False)
     else:
         wait = _check_split(scope, outcome, is_split=progress.weight in weights)
     return RolloutState(
@@ -90,7 +92,9 @@ def _select_newest(pods: Iterable[Raw], has_old_pods: bool) -> list[Raw] | None:
     return next(reversed(templates.values()), [])
 
 
-def _explain(subject: str, status: Raw, health: Health, *, has_started: bool) -> Wait:
+def _explain(
+    scope: ServiceScope, subject: str, status: Raw, health: Health, *, has_started: bool
+) -> Wait:
     if health.is_crashed:
         return Wait(Reason.CRASHED, f"{subject} after a crash")
     refusal = conditions.get_condition(status, "ReplicaFailure").get("message") or ""
@@ -98,7 +102,7 @@ def _explain(subject: str, status: Raw, health: Health, *, has_started: bool) ->
     if has_started:
         return Wait(Reason.UNAVAILABLE, f"{subject}: {shortage}" if shortage else subject)
     if shortage:
-        return Wait(Reason.CAPACITY, f"{subject}: {shortage}")
+        return Wait(Reason.CAPACITY, f"{subject}: {pod_pools.explain_first_pod(scope, shortage)}")
     return Wait(Reason.STARTING, subject)
 
 

@@ -2,72 +2,168 @@
 
 from __future__ import annotations
 
-from ingressctl.api.formats.mappings import get_mapping, list_items
-from ingressctl.api.kserve.rollout_sizes import Scale
+from ingressctl.api.formats.mappings import get_mapping, get_text, list_items
+from ingressctl.api.kserve.inferenceservices import Canary
+from ingressctl.api.kserve.rollout_sizes import STOPPED, Handover, Scale, Size
+from ingressctl.api.kserve.rollout_waits import Reason, Wait
 from ingressctl.api.kserve.rollouts import Progress
 from ingressctl.api.records import replace
-from ingressctl.api.refs import uid_of
+from ingressctl.api.refs import Raw, labels_of, uid_of
+from ingressctl.api.traffic import FULL_PERCENT
 from ingressctl.core.kinds import POD
 from ingressctl.core.status import conditions, workload_progress
-from ingressctl.rollouts.pools import Pool
-from ingressctl.rollouts.sizing import Sizing
-from ingressctl.sources.kserve.common.autoscaling import CLASS_ANNOTATION
+from ingressctl.rollouts.pools import Pool, Sizing, Split, count_part
+from ingressctl.sources.kserve.common import autoscaling
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
-from ingressctl.sources.kserve.pods import pod_health
+from ingressctl.sources.kserve.pods import names, pod_health
 from ingressctl.sources.kserve.rollouts import pod_pools
 
 
 def decide(scope: ServiceScope, progress: Progress, stored: Progress | None) -> Sizing:
     """Size a canary and the predictor in Standard mode. The canary may have left the spec."""
-    service = scope.service
-    canary = next(
-        (item for item in service.canaries if item.predictor.name == progress.canary), None
-    )
-    canary = None if progress.is_idle else canary
-    name = service.canary_name(canary) if canary else ""
-    if not (scope.reader.snapshot.is_live or uid_of(scope.get_deployment(name)) or not canary):
+    canary = None if progress.is_idle else _find_canary(scope, progress.canary)
+    name = scope.service.canary_name(canary) if canary else ""
+    if canary and not (scope.reader.snapshot.is_live or uid_of(scope.get_deployment(name))):
         return Sizing(progress.weight)  # a preview shows the end of a start
-    is_scaled = can_scale(scope)
-    stable, bounds = (
-        _read_deployment(scope, service.object_name("predictor")),
-        service.spec.predictor,
-    )
-    minimum = 1 if bounds.minReplicas is None else bounds.minReplicas
-    if is_scaled:
-        stable = replace(stable, minimum=minimum, maximum=max(bounds.maxReplicas or 0, minimum, 1))
-    pool = _read_deployment(scope, name) if canary else Pool()
-    pool, own = replace(pool, floor=pool.desired), (canary and canary.predictor.minReplicas) or 0
-    split = pod_pools.build_split(scope, replace(stable, floor=minimum), pool, progress, stored)
-    split = replace(split, can_scale=is_scaled, has_canary_autoscaler=False)
-    if canary is None:
-        split = replace(split, weight=0, served=0, is_open=False)
-    result = pod_pools.decide(scope, split, progress, stored)
+    split = _build_split(scope, name, progress, stored)
     if canary and progress.is_complete:
-        # A canary has no autoscaler, so it keeps the measured size until it is promoted.
-        # The record of an exchange stays too, because the promotion must not need room either.
-        is_kept = result.size and (result.size.measured or result.size.exchange_at)
-        size = result.size if is_kept else None
-        scale = Scale(max(size.needed, own)) if size and is_scaled else None
-        return Sizing(progress.weight, size, canary=scale)
+        return _size_succeeded(scope, split, progress, stored)
+    if canary is None:
+        split = replace(split, weight=0, served=0, settled=None, is_open=False)
+    if stored and _is_handing_over(scope, stored):
+        return _size_handover(scope, split, progress, stored)
+    result = pod_pools.decide(scope, split, progress, stored)
+    own = (canary and canary.predictor.minReplicas) or 0
     is_making_room = split.is_returning or (result.size and result.size.exchange_at)
     if result.canary and result.canary.pods < own and not (is_making_room or split.max_surge):
-        result = replace(result, canary=Scale(own))
-    if result.size and result.size.release_at and stored and _is_handing_over(scope, stored.canary):
-        size = replace(result.size, release_at=None, wanted=result.size.needed)
-        return replace(result, size=size)  # the predictor has yet to get the load
+        return replace(result, canary=Scale(own))
     return result
 
 
-def can_scale(scope: ServiceScope) -> bool:
-    """Return whether ingressctl sets the sizes of the service's Deployments."""
-    is_external = scope.service.annotations.get(CLASS_ANNOTATION) == "external"
-    return "workloads" in scope.reader.settings.write and not is_external
+def _size_handover(
+    scope: ServiceScope, split: Split, progress: Progress, stored: Progress
+) -> Sizing:
+    """Ask for all of the predictor's pods at once. No clock runs until it has the traffic."""
+    size = stored.size and replace(stored.size, release_at=None, exchange_at=None)
+    split = replace(split, max_surge=None)
+    result = pod_pools.decide(scope, split, progress, replace(stored, size=size))
+    result = replace(result, size=result.size and replace(result.size, release_at=None))
+    if shortage := split.stable.shortage:
+        subject = f"the predictor to get pods for the promoted model: {shortage}"
+        return replace(result, wait=Wait(Reason.STABLE, subject))
+    return result
 
 
-def apply(scope: ServiceScope, canary: str, sizing: Sizing) -> None:
+def _size_succeeded(
+    scope: ServiceScope, split: Split, progress: Progress, stored: Progress | None
+) -> Sizing:
+    """Let a canary with all traffic follow the predictor's bounds until it is promoted.
+
+    Its size stays on record, and so does an exchange, because the promotion needs both.
+    """
+    predictor, canary = split.stable, split.canary
+    result = pod_pools.decide(scope, pod_pools.promote(split, canary, predictor), progress, stored)
+    before = stored.size if stored and stored.size else Size(0)
+    needed = max(result.size.needed if result.size else canary.desired, canary.minimum, 1)
+    size = result.size or Size(needed, release_at=before.release_at, basis=before.basis)
+    size = replace(
+        size,
+        measured=needed if needed > canary.minimum else 0,
+        missing=max(needed - predictor.ready, 0),
+        exchange_at=before.exchange_at,
+        exchange=before.exchange,
+        handover=Handover(0) if split.has_no_spare and needed == 1 else None,
+    )
+    is_kept = size.measured or size.exchange_at or split.has_no_spare
+    if not split.can_scale:
+        return Sizing(progress.weight)
+    stable = STOPPED if split.has_no_spare else Scale(min(predictor.minimum, 1))
+    return Sizing(progress.weight, size if is_kept else None, stable, result.stable)
+
+
+def apply(scope: ServiceScope, progress: Progress, sizing: Sizing) -> None:
     """Put the sizes into the draft, from which the Deployments' autoscalers are built."""
-    scope.draft.stable_scale = sizing.stable
-    scope.draft.canary_scales = {canary: sizing.canary} if sizing.canary else {}
+    if not pod_pools.can_scale(scope):
+        return
+    minimum, maximum = _read_bounds(scope)
+    scope.draft.stable_scale = _add_maximum(sizing.stable, maximum) if sizing.stable else None
+    if canary := None if progress.is_idle else _find_canary(scope, progress.canary):
+        own = max(count_part(minimum, progress.weight), canary.predictor.minReplicas or 0, 1)
+        scale = sizing.canary or Scale(own)
+        if _is_canary_fixed(scope, sizing.share):
+            scale = Scale(max(scale.pods, 1), is_capped=True) if scale != STOPPED else scale
+        scope.draft.canary_scales = {progress.canary: _add_maximum(scale, maximum)}
+
+
+def count_fixed_pods(scope: ServiceScope, progress: Progress) -> int:
+    """Return the size of a canary with traffic that KServe keeps below the predictor's maximum."""
+    canary = _find_canary(scope, progress.canary)
+    if not (canary and scope.is_following_kserve and progress.weight):
+        return 0
+    pods = _read_deployment(scope, scope.service.canary_name(canary)).desired
+    return pods if pods < _read_bounds(scope)[1] else 0
+
+
+def _add_maximum(scale: Scale, maximum: int) -> Scale:
+    """A component without `maxReplicas` would otherwise stay at the rollout's minimum."""
+    return scale if scale.is_capped else Scale(max(scale.pods, 1), maximum=maximum)
+
+
+def _find_canary(scope: ServiceScope, name: str) -> Canary | None:
+    return next((item for item in scope.service.canaries if item.predictor.name == name), None)
+
+
+def _read_bounds(scope: ServiceScope) -> tuple[int, int]:
+    predictor = scope.service.spec.predictor
+    return autoscaling.resolve_replica_bounds(predictor.minReplicas, predictor.maxReplicas)
+
+
+def _build_split(
+    scope: ServiceScope, name: str, progress: Progress, stored: Progress | None
+) -> Split:
+    predictor = scope.service.object_name("predictor")
+    minimum, maximum = _read_bounds(scope)
+    stable = replace(_read_deployment(scope, predictor), floor=minimum)
+    canary = _read_deployment(scope, name) if name else Pool()
+    if pod_pools.can_scale(scope):
+        stable = replace(stable, minimum=minimum, maximum=maximum)
+        canary = replace(canary, minimum=minimum, maximum=maximum)
+    share = stored.share if stored else 0
+    is_fixed = not pod_pools.can_scale(scope) or _is_canary_fixed(scope, share)
+    canary = replace(canary, is_fixed=is_fixed)
+    pod = get_mapping(scope.get_deployment(predictor), "spec", "template", "spec")
+    return replace(
+        pod_pools.build_split(scope, (stable, canary), pod, progress, stored),
+        is_promoting=progress.is_accepted and not progress.is_complete,
+        retired=_count_retired(scope, (predictor, name)) if stored and stored.size else 0,
+        follows_share=set(_list_metrics(scope)) <= {"cpu", "PodMetric"},
+    )
+
+
+def _list_metrics(scope: ServiceScope) -> list[str]:
+    """Return the resource or the type of each metric on which the predictor scales."""
+    predictor = scope.get_component_spec("predictor")
+    metrics = list_items(predictor.get("autoScaling"), "metrics")
+    found = [get_text(item, "resource", "name") or get_text(item, "type") for item in metrics]
+    return found or [predictor.get("scaleMetric") or "cpu"]
+
+
+def _is_canary_fixed(scope: ServiceScope, share: int) -> bool:
+    """Memory does not fall with a share, so it would size a canary for the whole service."""
+    return share < FULL_PERCENT and set(_list_metrics(scope)) == {"memory"}
+
+
+def _count_retired(scope: ServiceScope, current: tuple[str, str]) -> int:
+    """Count the pods of the canaries that have left the spec."""
+    service = scope.service
+    kept = {f"isvc.{name}" for name in (*current, *map(service.canary_name, service.canaries))}
+
+    def is_retired(pod: Raw) -> bool:
+        app = labels_of(pod).get("app", "")
+        return app.endswith("-predictor") and app not in kept
+
+    pods = scope.reader.list(POD, service.namespace, {names.SERVICE_LABEL: service.name})
+    return pod_health.count_room(filter(is_retired, pods), scope.reader, scope.now)[0]
 
 
 def _read_deployment(scope: ServiceScope, name: str) -> Pool:
@@ -75,25 +171,31 @@ def _read_deployment(scope: ServiceScope, name: str) -> Pool:
     pods = scope.reader.list(POD, scope.service.namespace, {"app": f"isvc.{name}"})
     refusal = conditions.get_condition(get_mapping(deployment, "status"), "ReplicaFailure")
     ready, desired = workload_progress.count_pods(deployment), get_mapping(deployment, "spec")
-    health = pod_health.observe(pods)
+    health = pod_health.add_stall(pod_health.observe(pods), pods, scope.reader, scope.now)
     if pods:  # a command may not have read them
         ready = min(ready, len(health.ready))
+    placed, overdue = pod_health.count_room(pods, scope.reader, scope.now)
     return Pool(
         ready=ready,
-        placed=max(pod_health.count_placed(pods), ready),
+        placed=max(placed, ready),
         desired=desired.get(
             "replicas", workload_progress.count_pods(deployment, "updatedReplicas")
         ),
         shortage=pod_health.find_shortage(health, refusal.get("message") or ""),
+        terminating=overdue,
     )
 
 
-def _is_handing_over(scope: ServiceScope, name: str) -> bool:
+def _is_handing_over(scope: ServiceScope, stored: Progress) -> bool:
     """Return whether a promoted canary still serves while the predictor loads its model."""
+    if stored.share and not stored.is_complete:
+        return False
+    if stored.size and (stored.size.is_stable_stopped or stored.size.is_stable_restarting):
+        return False  # the canary's pod must go first
     specified = {canary.predictor.name: canary.trafficPercent for canary in scope.service.canaries}
     return any(
-        item.get("name") == name
+        item.get("name") == stored.canary
         and item.get("ready")
-        and (item.get("trafficPercent") or 0) > specified.get(name, 0)
+        and (item.get("trafficPercent") or 0) > specified.get(stored.canary, 0)
         for item in list_items(scope.service.status, "canaryStatuses")
     )

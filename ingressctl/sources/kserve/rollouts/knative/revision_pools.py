@@ -12,13 +12,14 @@ from ingressctl.api.kserve.rollouts import Progress
 from ingressctl.api.records import replace
 from ingressctl.api.refs import annotations_of, labels_of, uid_of
 from ingressctl.core.kinds import POD
-from ingressctl.rollouts.pools import Pool, Split
-from ingressctl.rollouts.sizing import Sizing
+from ingressctl.rollouts.pools import Pool, Sizing, Split
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
 from ingressctl.sources.kserve.pods import pod_health
 from ingressctl.sources.kserve.rollouts import pod_pools
-from ingressctl.sources.kserve.rollouts.knative import revision_upkeep
+from ingressctl.sources.kserve.rollouts.knative import revision_bounds, revision_upkeep
 from ingressctl.sources.kserve.rollouts.knative.revision_state import Revision
+
+_METRICS_OF_REQUESTS = (None, "", "concurrency", "rps", "cpu")
 
 
 def size_revisions(
@@ -42,9 +43,10 @@ def size_revisions(
         has_scaled_followers=has_scaled_followers,
         is_atomic=is_atomic,
         is_promoting=progress.is_accepted,
+        has_started=canary.has_started(progress),
     )
     if is_promoted:
-        split = replace(split, canary=Pool(), weight=0, served=0, is_open=False)
+        split = pod_pools.promote(split, split.stable, Pool())
     result = pod_pools.decide(scope, split, progress, stored)
     return replace(result, share=progress.weight) if is_promoted else result
 
@@ -54,7 +56,7 @@ def size_leaving(
 ) -> Sizing:
     """Size a replaced canary as in a rollback. The new one is parked, and so takes no room."""
     split = _build_split(scope, stored, stored, stable, leaving)
-    split = replace(split, weight=0, served=served, is_gradual=True, paused_since=None)
+    split = replace(split, weight=0, served=served, is_gradual=True)
     split = replace(split, settled=stored.size.settled_share if stored.size else None)
     return pod_pools.decide(scope, split, stored, stored)
 
@@ -68,16 +70,19 @@ def _build_split(
 ) -> Split:
     pools = read_revision(scope, stable), read_revision(scope, canary)
     labels = {keys.SERVICE: labels_of(stable.raw).get(keys.SERVICE, "")}
-    pods = () if progress.is_complete else scope.reader.list(POD, scope.service.namespace, labels)
+    is_over = progress.is_complete and not (stored and stored.size)
+    pods = () if is_over else scope.reader.list(POD, scope.service.namespace, labels)
     names = (stable.name, canary.name)
     others = (pod for pod in pods if labels_of(pod).get(keys.REVISION) not in names)
     default = revision_upkeep.load_config(scope).stable_window
+    own = Annotations(annotations_of(stable.raw))
     return replace(
-        pod_pools.build_split(scope, *pools, progress, stored),
-        retired=pod_health.count_placed(others),
-        window=timedelta(
-            seconds=Annotations(annotations_of(stable.raw)).get_seconds("window", default)
+        pod_pools.build_split(
+            scope, pools, get_mapping(canary.raw or stable.raw, "spec"), progress, stored
         ),
+        retired=pod_health.count_room(others, scope.reader, scope.now)[0],
+        follows_share=own.get("metric") in _METRICS_OF_REQUESTS,
+        window=timedelta(seconds=own.get_seconds("window", default)),
     )
 
 
@@ -85,22 +90,25 @@ def read_revision(scope: ServiceScope, revision: Revision) -> Pool:
     """Return the pods of a revision."""
     if not revision.raw:
         return Pool()
-    config, own = revision_upkeep.load_config(scope), Annotations(annotations_of(revision.raw))
-    minimum = own.get_int("min-scale", config.min_scale)
+    own = Annotations(annotations_of(revision.raw))
+    minimum, maximum = revision_bounds.read_current(scope, revision.raw)
     pods = scope.reader.list(POD, scope.service.namespace, {keys.REVISION: revision.name})
     ready, shortage = revision.ready_pods, revision.shortage
-    placed = max(pod_health.count_placed(pods), ready)
+    placed, overdue = pod_health.count_room(pods, scope.reader, scope.now)
+    placed = max(placed, ready)
     # One refused pod makes a revision unready, and a new one stays so below its minimum.
     is_refused = shortage and shortage.lack in (Lack.QUOTA, Lack.ADMISSION)
     is_unready = bool(ready and shortage) and not revision.is_routable
     floors = (own.get_int("activation-scale", 0), revision_upkeep.get_minimum(scope, revision.name))
+    is_parked = revision_upkeep.is_parked(scope, revision.name)  # its status is stale then
     return Pool(
         ready=ready,
         placed=placed,
-        desired=int(get_mapping(revision.raw, "status").get("desiredReplicas") or 0),
+        desired=0 if is_parked else revision_upkeep.count_desired(revision.raw),
         minimum=minimum,
-        maximum=own.get_int("max-scale", config.max_scale),
+        maximum=maximum,
         floor=max(minimum, *floors),
         shortage=shortage,
         is_blocking=is_unready and (bool(is_refused) or ready == placed),
+        terminating=overdue,
     )

@@ -7,25 +7,28 @@ its new revision is scaled to the size of its stable one before the steps begin.
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator, Sequence
+from collections.abc import Collection, Iterable, Iterator, Sequence
 
 from ingressctl.api.formats.mappings import get_text
+from ingressctl.api.knative import keys
 from ingressctl.api.kserve import route_pins
-from ingressctl.api.kserve.rollout_sizes import Scale
+from ingressctl.api.kserve.rollout_sizes import STOPPED, Scale
 from ingressctl.api.kserve.rollout_waits import Reason, Wait
 from ingressctl.api.kserve.rollouts import Progress
 from ingressctl.api.kserve.route_pins import Target
 from ingressctl.api.records import replace
-from ingressctl.api.refs import Raw
+from ingressctl.api.refs import Raw, labels_of
 from ingressctl.api.traffic import FULL_PERCENT
 from ingressctl.core.results.outcome import Patch
 from ingressctl.core.values import Value
 from ingressctl.rollouts import verdicts
-from ingressctl.rollouts.sizing import Sizing
+from ingressctl.rollouts.pools import Sizing
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
 from ingressctl.sources.kserve.inferenceservice.status import restored_revisions
+from ingressctl.sources.kserve.rollouts import pod_pools
 from ingressctl.sources.kserve.rollouts.knative import (
     frozen_routes,
+    revision_bounds,
     revision_pools,
     revision_state,
     revision_traffic,
@@ -63,6 +66,8 @@ def decide(
     """Return the canary's share for now, and the sizes of the planned component."""
     if stored and (draining := _drain(scope, stored, canary)):
         return draining
+    if stored and stored.has_same_model(progress) and not canary.has_new_model:
+        stored = _count_only_latest(scope, stored, canary)
     serving = (item.latest if item.has_new_model else item.stable for item in followers)
     return revision_pools.size_revisions(
         scope,
@@ -72,6 +77,16 @@ def decide(
         has_scaled_followers=any(revision_upkeep.get_minimum(scope, item.name) for item in serving),
         is_atomic=bool(progress.shortcut) and any(item.has_new_model for item in followers),
     )
+
+
+def _count_only_latest(scope: ServiceScope, stored: Progress, canary: Versions) -> Progress:
+    """A progress has its model's share, which is 100 if the stable revision has that model too."""
+    if stored.is_complete or canary.latest.name in ("", canary.stable.name):
+        return stored
+    share, size = route_pins.sum_share(canary.routing, canary.latest.name), stored.size
+    if size and size.basis and not revision_traffic.is_final(scope, canary.routing):
+        share = size.basis.served
+    return replace(stored, served=share, size=size and replace(size, settled_share=share))
 
 
 def _drain(scope: ServiceScope, stored: Progress, canary: Versions) -> Sizing | None:
@@ -144,16 +159,18 @@ def build_patches(
     is_short = is_exchanging or has_shortage
     needs_room = is_quota_full or is_draining or is_short
     if progress.is_complete:
-        # A released revision starts the pods that its autoscaler last wanted, until that has seen
-        # them idle. Parking it again for the quota that they fill would repeat this without end.
+        # A released revision of an HPA gets a pod again. Parking it for the quota that this fills
+        # would repeat without end.
         needs_room = has_shortage
+    # A revision that was stopped under load would start again, where no pod is spare.
+    needs_room = needs_room or pod_pools.has_no_spare(scope)
     is_over = progress.is_complete and not (sizing.size or needs_room)
     for item in versions:
         # Until the gateways have the latest split, any revision may still get traffic.
         is_settled = revision_traffic.is_final(scope, item.routing)
         upkeep = Upkeep(
-            unchanged=_list_overtaken(item, progress),
-            keeps_all_sizes=not is_settled or (progress.is_complete and is_exchanging),
+            unchanged=_list_unchanged(item, progress),
+            keeps_all_sizes=not is_settled,
             protected=_list_protected(item, progress),
             used=_list_used(item, progress),
             needs_room=needs_room and is_settled,
@@ -163,10 +180,11 @@ def build_patches(
             upkeep = replace(upkeep, scales=_list_scales(scope, item, progress, sizing))
             if sizing.leaving_share and is_short:  # the new canary would take the freed room
                 upkeep = replace(upkeep, used={*upkeep.used} - {item.latest.name})
-        elif item.has_new_model and not is_rejected:
-            pods = _size_follower(scope, item)
-            upkeep = replace(upkeep, scales={item.latest.name: Scale(pods)} if pods else {})
-        elif sizing.size and not item.has_new_model:
+        elif item.has_new_model:
+            pods = None if is_rejected else _size_follower(scope, item)
+            sizes = ((item.stable, None), (item.latest, Scale(pods) if pods else None))
+            upkeep = replace(upkeep, scales=_apply_bounds(scope, sizes))
+        elif sizing.size:
             upkeep = replace(upkeep, unchanged=(item.stable.name,))
         yield from revision_upkeep.build_patches(scope, item.name, upkeep)
         if item.stable.has_ready_pod and scope.reader.snapshot.is_live:
@@ -195,16 +213,23 @@ def _list_protected(versions: Versions, progress: Progress) -> tuple[str, ...]:
     return () if is_finished else (stable, versions.created, progress.next_stable)
 
 
-def _list_overtaken(versions: Versions, progress: Progress) -> tuple[str, ...]:
-    """Return the revision of an accepted model that a later edit replaced before it was stable."""
-    is_overtaken = progress.next_stable not in (versions.stable.name, versions.latest.name)
-    return (progress.next_stable,) if is_overtaken else ()
+def _list_unchanged(versions: Versions, progress: Progress) -> tuple[str, ...]:
+    """Return the revision that keeps its size, because it is between two roles.
+
+    That is a stable one whose successor has all traffic, or that of an accepted model which a later
+    edit has replaced before it was stable.
+    """
+    stable, latest = versions.stable.name, versions.latest.name
+    if progress.is_complete and latest not in ("", stable):
+        return (stable,)
+    return () if progress.next_stable in (stable, latest) else (progress.next_stable,)
 
 
 def _list_scales(
     scope: ServiceScope, canary: Versions, progress: Progress, sizing: Sizing
-) -> dict[str, Scale]:
+) -> dict[str, Scale | None]:
     """Return the size of each revision that needs another one than the user has set."""
+    sizes: list[tuple[Revision, Scale | None]]
     if sizing.size and sizing.leaving_share:
         leaving = revision_state.read(scope, sizing.size.leaving)
         sizes = [
@@ -214,22 +239,40 @@ def _list_scales(
         ]
     elif progress.is_complete or canary.latest.name == canary.stable.name:
         sizes = [(canary.latest if canary.latest.raw else canary.stable, sizing.stable)]
+    elif _has_left(canary, progress) and sizing.canary != STOPPED:
+        sizes = [(canary.stable, sizing.stable)]
     else:
         sizes = [(canary.stable, sizing.stable), (canary.latest, sizing.canary)]
-    if progress.stage == "RolledBack" and _has_tag(canary.routing, canary.latest.name):
-        # The tag is for debugging, and the stable revision may need the room.
-        own = revision_pools.read_revision(scope, canary.latest).minimum
-        sizes.append((canary.latest, Scale(min(own, 1))))
-    return {
-        revision.name: scale
-        for revision, scale in sizes
-        if scale and scale != Scale(revision_pools.read_revision(scope, revision).minimum)
-    }
+    is_succeeded = progress.is_complete and canary.latest.raw and canary.latest != canary.stable
+    if is_succeeded and revision_upkeep.is_parked(scope, canary.stable.name):
+        sizes.append((canary.stable, STOPPED))  # until the status names its successor
+    return _apply_bounds(scope, sizes)
 
 
-def _has_tag(route: Raw, revision: str) -> bool:
-    targets = route_pins.list_targets(route, "status")
-    return any(item.get("tag") and item.get("revisionName") == revision for item in targets)
+def _has_left(canary: Versions, progress: Progress) -> bool:
+    """Knative ignores the minimum of a revision that no Route names, and a pin keeps it unnamed."""
+    is_unnamed = labels_of(canary.latest.raw).get(keys.ROUTING_STATE) == "reserve"
+    return progress.stage == "RolledBack" and is_unnamed and route_pins.is_pinned(canary.routing)
+
+
+def _apply_bounds(
+    scope: ServiceScope, sizes: Iterable[tuple[Revision, Scale | None]]
+) -> dict[str, Scale | None]:
+    """Complete each size with the owner's bounds. None stands for the one that a revision has."""
+    scales: dict[str, Scale | None] = {}
+    for revision, given in sizes:
+        if not revision.raw:
+            continue
+        own = revision_bounds.read_own(scope, revision.raw)
+        current = revision_bounds.read_current(scope, revision.raw)
+        scale = given or Scale(current.minimum)
+        if current.maximum != own.maximum and not scale.is_capped:
+            scale = scale._replace(maximum=current.maximum)
+        if scale != Scale(own.minimum):
+            scales[revision.name] = scale
+        elif given:
+            scales[revision.name] = None
+    return scales
 
 
 def _size_follower(scope: ServiceScope, follower: Versions) -> int | None:

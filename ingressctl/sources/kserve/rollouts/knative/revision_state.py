@@ -3,8 +3,10 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
+from datetime import timedelta
 
-from ingressctl.api.formats.mappings import get_mapping, list_items
+from ingressctl.api.formats.mappings import get_mapping, get_text, list_items
+from ingressctl.api.formats.timestamps import parse_timestamp
 from ingressctl.api.knative import keys, revision_overrides
 from ingressctl.api.kserve.rollout_waits import Lack, Reason, Shortage, Wait
 from ingressctl.api.kserve.rollouts import Progress, RolloutState
@@ -19,13 +21,15 @@ from ingressctl.sources.kserve.common import visibility
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
 from ingressctl.sources.kserve.pods import pod_health
 from ingressctl.sources.kserve.pods.pod_health import Health
-from ingressctl.sources.kserve.rollouts import model_identity
+from ingressctl.sources.kserve.rollouts import model_identity, pod_pools
 from ingressctl.sources.kserve.rollouts.knative import frozen_routes
 
 CREATING = Wait(Reason.KNATIVE, "Knative to create the latest revision")
 STARTING = Wait(Reason.STARTING, "the latest revision to become ready")
 
 _DEFAULT_PROBE_SECONDS, _DEFAULT_PROBE_FAILURES = 10, 3
+_PROGRESS_DEADLINE = "serving.knative.dev/progress-deadline"
+_DEFAULT_PROGRESS_DEADLINE = timedelta(minutes=10)
 
 
 class Revision(Value, frozen=True):
@@ -130,6 +134,7 @@ def read(scope: ServiceScope, name: str) -> Revision:
         return Revision(name, {}, pod_health.observe(()), ready_pods=0)
     pods = scope.reader.list(POD, scope.service.namespace, {keys.REVISION: name})
     health = pod_health.observe(pods, _get_probe_delay(raw))
+    health = pod_health.add_stall(health, pods, scope.reader, scope.now)
     ready = len(health.ready)
     # A command may not have read the pods. Knative stops counting those of a parked revision.
     if not (pods or scope.reader.snapshot.is_live or revision_overrides.is_parked(raw)):
@@ -205,23 +210,32 @@ def _explain(scope: ServiceScope, stable: Revision, canary: Revision, *, has_sta
     if canary.is_available:
         subject = f"a request to start the first pod of {canary.name}; minReplicas: 1 does so too"
         return Wait(Reason.IDLE, subject)
-    if not shortage or canary.has_placed_pod:
-        return STARTING
+    if not shortage or (canary.has_placed_pod and shortage.lack is not Lack.VOLUME):
+        return _explain_start(scope, canary)
     service = labels_of(canary.raw).get(keys.SERVICE, "")
     if retired := find_retired(scope, service, stable.name, canary.name):
         return Wait(Reason.DRAINING, f"the pods of revision {retired} to make room")
-    if not shortage.is_capacity:
-        return Wait(Reason.CAPACITY, f"a pod of {canary.name}: {shortage}")
-    subject = f"room for a pod of {canary.name}: {shortage}"
-    if shortage.lack is Lack.QUOTA:
-        # A ReplicaSet keeps a quota's refusal until its next try, which can be minutes after the
-        # room has returned. So a refusal is no reason to advise an outage.
-        return Wait(Reason.CAPACITY, subject)
-    return Wait(
-        Reason.CAPACITY,
-        f"{subject}; as a last resort, add skip: REASON to the plan and delete Revision "
-        f"{stable.name}, which interrupts the service",
+    subject = "room for a pod" if shortage.lacks_room else "a pod"
+    cause = pod_pools.explain_first_pod(scope, shortage)
+    return Wait(Reason.CAPACITY, f"{subject} of {canary.name}: {cause}")
+
+
+def _explain_start(scope: ServiceScope, canary: Revision) -> Wait:
+    """Name Knative's progress deadline once it has struck, or once its default has passed."""
+    created = parse_timestamp(get_text(canary.raw, "metadata", "creationTimestamp"))
+    is_late = canary.ready_condition.get("reason") == "ProgressDeadlineExceeded"
+    if created and scope.now and _PROGRESS_DEADLINE not in annotations_of(canary.raw):
+        remaining = (created + _DEFAULT_PROGRESS_DEADLINE - scope.now).total_seconds()
+        is_late = is_late or remaining <= 0
+        if remaining > 0:
+            scope.reader.requeue_after(remaining)
+    if not is_late:
+        return STARTING
+    advice = (
+        "Knative replaces a pod that is not ready within its progress deadline, so if the model "
+        f"loads for longer, raise the annotation {_PROGRESS_DEADLINE}"
     )
+    return Wait(Reason.STARTING, f"{STARTING.subject}; {advice}")
 
 
 def find_retired(scope: ServiceScope, service: str, *needed: str) -> str:

@@ -5,6 +5,8 @@
   one with its pods. So the revisions of an unfinished rollout are *protected*.
 - With the HPA class, or without scale to zero, a revision keeps a pod after its traffic has gone.
   If another revision lacks room, it is *parked* at zero replicas until the rollout has ended.
+- Knative's autoscaler keeps its last decision while a revision has no pod, and would apply it once
+  the parking ends. So a revision is first *drained*: a short window lets that decision fall to 0.
 
 Each call describes the whole desired state, so whatever it does not ask for is restored.
 """
@@ -16,12 +18,12 @@ from contextlib import suppress
 
 from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.knative import autoscaler_config, keys, revision_overrides
-from ingressctl.api.knative.autoscaler_config import AutoscalerConfig
+from ingressctl.api.knative.autoscaler_config import KPA, AutoscalerConfig
 from ingressctl.api.knative.autoscaling import Annotations
 from ingressctl.api.knative.names import build_child_name
 from ingressctl.api.knative.revision_overrides import CLASS, MAX_SCALE, MIN_SCALE, ORIGINALS, PARKED
 from ingressctl.api.kserve.configmaps import ConfigError
-from ingressctl.api.kserve.rollout_sizes import Scale
+from ingressctl.api.kserve.rollout_sizes import STOPPED, Scale
 from ingressctl.api.refs import Raw, Ref, annotations_of, is_terminating, labels_of, ref_of
 from ingressctl.core.kinds import CONFIG_MAP, DEPLOYMENT, KNATIVE_REVISION, POD
 from ingressctl.core.results.outcome import Patch
@@ -30,12 +32,14 @@ from ingressctl.extensions.serving.resources import POD_AUTOSCALER
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
 from ingressctl.sources.kserve.pods import names, pod_health
 
+_SHORTEST_WINDOW = "6s"
+
 
 class Upkeep(Value, frozen=True):
     """What a rollout needs of a component's revisions. The default needs nothing."""
 
-    scales: Mapping[str, Scale] = {}
-    """The size of each revision that needs one. Other revisions return to the user's size."""
+    scales: Mapping[str, Scale | None] = {}
+    """The size of each revision that needs one. None, and other revisions, get their own size."""
     unchanged: Collection[str] = ()
     """The revisions that keep their current size instead, unless `scales` has one."""
     keeps_all_sizes: bool = False
@@ -81,6 +85,11 @@ def get_minimum(scope: ServiceScope, name: str) -> int:
     return 0
 
 
+def count_desired(revision: Raw) -> int:
+    """Return the size that a revision's autoscaler has chosen."""
+    return int(get_mapping(revision, "status").get("desiredReplicas") or 0)
+
+
 def load_config(scope: ServiceScope) -> AutoscalerConfig:
     """Return the autoscaler's settings. Knative's webhook refuses invalid ones."""
     namespace = scope.reader.settings.knative_namespace
@@ -102,12 +111,18 @@ def _patch_revision(
     name = ref_of(revision).name
     scaled = _select_scaled_object(scope, revision, pods)
     has_pods = any(labels_of(pod).get(keys.REVISION) == name for pod in pods)
+    wants_pods = has_pods or _count_replicas(scope, name) > 0
     was_parked = revision_overrides.is_parked(scaled)
-    may_park = upkeep.keeps_parked if was_parked else (upkeep.needs_room and has_pods)
-    must_park = may_park and _is_unused(revision, upkeep)
-    overrides = (
-        {CLASS: PARKED} if must_park else _build_scale(scope, scaled, upkeep.scales.get(name))
-    )
+    may_park = upkeep.keeps_parked if was_parked else (upkeep.needs_room and wants_pods)
+    scale, is_surplus = upkeep.scales.get(name), may_park and _is_unused(revision, upkeep)
+    must_drain = is_surplus and not was_parked and _is_measured(scope, revision, pods)
+    must_park = scale == STOPPED or (is_surplus and not must_drain)
+    if must_park:
+        overrides: dict[str, str | None] = {CLASS: PARKED}
+    elif must_drain:
+        overrides = {**_build_scale(scope, scaled, Scale(0, maximum=1)), **_build_drain(scaled)}
+    else:
+        overrides = _build_scale(scope, scaled, scale)
     is_wanted = name in upkeep.used or revision_overrides.needs_first_pod(scaled)
     if was_parked and is_wanted and not (must_park or has_pods):
         yield _scale(scope, name, 1)  # first, because only the class shows that this is needed
@@ -117,8 +132,11 @@ def _patch_revision(
             revision, is_needed=name in upkeep.protected
         )
     }
-    is_kept = name not in upkeep.scales and (upkeep.keeps_all_sizes or name in upkeep.unchanged)
-    if scaled and (was_parked or must_park or not is_kept):
+    # Its own minimum would apply again, until Knative has noticed that no Route names it.
+    is_leaving = bool(upkeep.used) and _is_unused(revision, upkeep) and _is_reachable(revision)
+    is_unchanged = upkeep.keeps_all_sizes or name in upkeep.unchanged or is_leaving
+    is_kept = name not in upkeep.scales and is_unchanged
+    if scaled and (was_parked or must_park or must_drain or not is_kept):
         scaling = revision_overrides.diff_overrides(scaled, overrides)
         changes.setdefault(ref_of(scaled), {}).update(scaling)
     if autoscaler := _get_autoscaler(scope, name):
@@ -131,7 +149,7 @@ def _patch_revision(
         if changed:
             yield Patch(ref, {"metadata": {"annotations": changed}})
     # Until the PodAutoscaler has its new class, Knative would scale the Deployment up again.
-    if must_park and has_pods and is_parked(scope, name):
+    if must_park and wants_pods and is_parked(scope, name):
         yield _scale(scope, name, 0)
 
 
@@ -143,9 +161,41 @@ def _is_unused(revision: Raw, upkeep: Upkeep) -> bool:
     return ref_of(revision).name not in upkeep.used
 
 
+def _is_reachable(revision: Raw) -> bool:
+    return labels_of(revision).get(keys.ROUTING_STATE) == "active"
+
+
+def _is_measured(scope: ServiceScope, revision: Raw, pods: list[Raw]) -> bool:
+    """Return whether Knative's autoscaler still wants pods for a revision, and may stop to."""
+    config, name = load_config(scope), ref_of(revision).name
+    own = Annotations(annotations_of(revision_overrides.restore(revision)))
+    if not config.enable_scale_to_zero or (own.get("class") or config.pod_autoscaler_class) != KPA:
+        return False
+    health = pod_health.observe(pod for pod in pods if labels_of(pod).get(keys.REVISION) == name)
+    return bool(health.ready) and count_desired(revision) > 0
+
+
+def _build_drain(scaled: Raw) -> dict[str, str | None]:
+    own = Annotations(annotations_of(revision_overrides.restore(scaled)))
+    return {own.get_key("window"): _SHORTEST_WINDOW, own.get_key("scale-down-delay"): "0s"}
+
+
+def _count_replicas(scope: ServiceScope, revision: str) -> int:
+    """A Deployment whose pod was refused has none, but would take the next room."""
+    return int(
+        get_mapping(scope.reader.get(_build_deployment_ref(scope, revision)), "spec").get(
+            "replicas"
+        )
+        or 0
+    )
+
+
+def _build_deployment_ref(scope: ServiceScope, revision: str) -> Ref:
+    return scope.build_ref(DEPLOYMENT, build_child_name(revision, "-deployment"))
+
+
 def _scale(scope: ServiceScope, revision: str, replicas: int) -> Patch:
-    deployment = scope.build_ref(DEPLOYMENT, build_child_name(revision, "-deployment"))
-    return Patch(deployment, {"spec": {"replicas": replicas}}, "scale")
+    return Patch(_build_deployment_ref(scope, revision), {"spec": {"replicas": replicas}}, "scale")
 
 
 def _build_scale(scope: ServiceScope, scaled: Raw, scale: Scale | None) -> dict[str, str | None]:
@@ -156,6 +206,8 @@ def _build_scale(scope: ServiceScope, scaled: Raw, scale: Scale | None) -> dict[
     overrides: dict[str, str | None] = {MIN_SCALE: str(pods)}
     if scale.is_capped:
         overrides[MAX_SCALE] = str(pods)
+    elif scale.maximum is not None:
+        overrides[MAX_SCALE] = str(scale.maximum)
     if own.get("activation-scale"):  # it is a second minimum, which Knative compares with both
         overrides[own.get_key("activation-scale")] = None
     if own.get_int("initial-scale", load_config(scope).initial_scale) > pods > 0:

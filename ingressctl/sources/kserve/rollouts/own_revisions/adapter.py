@@ -12,7 +12,7 @@ from ingressctl.api.records import replace
 from ingressctl.core.kinds import KNATIVE_REVISION, KNATIVE_SERVICE
 from ingressctl.core.results.outcome import Child, Outcome
 from ingressctl.rollouts import verdicts
-from ingressctl.rollouts.sizing import Sizing
+from ingressctl.rollouts.pools import Sizing
 from ingressctl.rollouts.verdicts import History
 from ingressctl.sources.kserve.inferenceservice.reconcile_state import StatusDraft
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope

@@ -24,7 +24,7 @@ from ingressctl.api.traffic import FULL_PERCENT
 from ingressctl.core.kinds import KNATIVE_SERVICE
 from ingressctl.core.results.outcome import Child
 from ingressctl.core.values import Value
-from ingressctl.rollouts.sizing import Sizing
+from ingressctl.rollouts.pools import Sizing
 from ingressctl.sources.kserve.common import visibility
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
 from ingressctl.sources.kserve.inferenceservice.status import (

@@ -2,22 +2,19 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
 from datetime import datetime, timedelta
-from decimal import Decimal
 
-from ingressctl.api.formats import quantities
-from ingressctl.api.formats.mappings import get_mapping, list_items
-from ingressctl.api.kserve.rollout_waits import Reason, Wait
+from ingressctl.api.formats.mappings import get_mapping
+from ingressctl.api.kserve.rollout_waits import Lack, Reason, Shortage, Wait
 from ingressctl.api.kserve.rollouts import PLAN_PATH, Progress
 from ingressctl.api.refs import Raw, ref_of
 from ingressctl.core.drift import managed_fields
-from ingressctl.core.kinds import RESOURCE_QUOTA
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.status import conditions
 from ingressctl.finding_codes import codes
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
 from ingressctl.sources.kserve.inferenceservice.views import DISABLE_AUTO_UPDATE
+from ingressctl.sources.kserve.rollouts import pod_pools, quotas
 from ingressctl.sources.kserve.rollouts.knative import revision_state
 from ingressctl.sources.kserve.rollouts.pinned_routes.revisions import Component
 
@@ -35,14 +32,13 @@ def wait_for_revision(scope: ServiceScope, component: Component) -> Wait:
         return revision_state.CREATING
     name = scope.service.object_name(component.name)
     subject = f"KServe to write the current spec to Knative Service {name}"
-    quota = next(_list_full_quotas(scope, component.service), "")
+    quota = _find_full_quota(scope, component.service)
     if not quota:
         return Wait(Reason.KSERVE, subject)
     if retired := revision_state.find_retired(scope, name, component.stable.name):
         return Wait(Reason.DRAINING, f"the pods of revision {retired} to make room in {quota}")
-    return Wait(
-        Reason.KSERVE, f"{subject}, which needs room for one more pod in {quota}; raise that quota"
-    )
+    shortage = Shortage(Lack.QUOTA, f"{subject}, which needs room for one more pod in {quota}")
+    return Wait(Reason.KSERVE, pod_pools.explain_first_pod(scope, shortage))
 
 
 def is_status_blocked(scope: ServiceScope, component: Component) -> bool:
@@ -51,32 +47,12 @@ def is_status_blocked(scope: ServiceScope, component: Component) -> bool:
     Each write of the progress makes KServe fail once more, and so doubles its delay.
     """
     is_ready = conditions.get_status(scope.service.status, "Ready") == "True"
-    return not is_ready and any(_list_full_quotas(scope, component.service))
+    return not is_ready and bool(_find_full_quota(scope, component.service))
 
 
-def _list_full_quotas(scope: ServiceScope, service: Raw) -> Iterator[str]:
-    pod = get_mapping(service, "spec", "template", "spec")
-    for quota in scope.reader.list(RESOURCE_QUOTA, scope.service.namespace):
-        for key, hard in get_mapping(quota, "status", "hard").items():
-            used, needed = get_mapping(quota, "status", "used").get(key), _sum_demand(pod, key)
-            if needed and _parse(used) + needed > _parse(hard):
-                yield f"ResourceQuota {ref_of(quota).name} ({key}: {used} of {hard})"
-
-
-def _sum_demand(pod: Raw, key: str) -> Decimal:
-    if key in ("pods", "count/pods"):
-        return Decimal(1)
-    total = Decimal(0)
-    for container in list_items(pod, "containers"):
-        limits = get_mapping(container, "resources", "limits")
-        requests = {**limits, **get_mapping(container, "resources", "requests")}
-        amounts = limits if key.startswith("limits.") else requests
-        total += _parse(amounts.get(key.removeprefix("limits.").removeprefix("requests.")))
-    return total
-
-
-def _parse(amount: object) -> Decimal:
-    return quantities.parse_quantity(amount) or Decimal(0)
+def _find_full_quota(scope: ServiceScope, service: Raw) -> str:
+    room = quotas.find_room(scope, get_mapping(service, "spec", "template", "spec"))
+    return room.limit if room and not room.pods else ""
 
 
 def check(

@@ -20,7 +20,7 @@ from ingressctl.core.results.outcome import Event, Finding, Outcome
 from ingressctl.core.snapshot import Reader
 from ingressctl.finding_codes import codes
 from ingressctl.rollouts import verdicts
-from ingressctl.rollouts.sizing import Sizing
+from ingressctl.rollouts.pools import Sizing
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
 from ingressctl.sources.kserve.inferenceservice.status import restored_revisions
 from ingressctl.sources.kserve.rollouts import (
@@ -88,7 +88,8 @@ def _roll_out(scope: ServiceScope, plan: Plan, outcome: Outcome, now: datetime) 
     limited = replace(progress, weight=sizing.share)
     traffic = _select_traffic(scope, limited, canary, followers, sizing)
     state = _observe(scope, plan, limited, canary, followers, traffic)
-    state = pod_pools.add_size(state, progress, sizing)
+    state = pod_pools.add_size(scope, state, progress, sizing)
+    progress = state.progress
     if not progress.is_accepted and any(
         item.has_new_model and item.stable.is_down for item in followers
     ):
@@ -102,7 +103,7 @@ def _roll_out(scope: ServiceScope, plan: Plan, outcome: Outcome, now: datetime) 
     observed = replace(observed, is_quota_full=halts.is_status_blocked(scope, canary))
     pins = {item.name: replace(item.pin, is_waiting=item.has_new_model) for item in followers}
     observed = replace(observed, pins={canary.name: canary.pin, **pins})
-    progress = replace(progress, kserve=observed, size=sizing.size)
+    progress = replace(progress, kserve=observed)
 
     patches = (
         *pinning.pin(canary, traffic[canary.name], record.encode()),

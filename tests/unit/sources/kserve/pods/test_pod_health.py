@@ -145,7 +145,7 @@ def test_a_pod_that_is_briefly_unready_has_not_crashed(seconds, stored, counts, 
     ("condition", "shortage"),
     [
         ({"status": "True"}, None),
-        ({"status": "False", "reason": "SchedulingGated"}, (Lack.GATE, "not scheduled")),
+        ({"status": "False", "reason": "SchedulingGated"}, (Lack.GATE, "SchedulingGated")),
         ({"status": "False", "reason": "Unschedulable", "message": "GPU."}, (Lack.NODE, "GPU")),
     ],
 )
@@ -179,3 +179,38 @@ def test_a_failed_download_is_cached_but_is_no_crash():
 
 def test_pods_of_other_workloads_are_not_cached():
     assert pod_health.trim_pod({**build_pod(RUNNING), "metadata": {"name": "a"}}) is None
+
+
+@pytest.mark.parametrize(
+    ("conditions", "lack"),
+    [
+        pytest.param([], Lack.SCHEDULER, id="a ResourceClaim is missing"),
+        pytest.param(
+            [
+                {"type": "PodScheduled", "status": "True"},
+                {"type": "PodReadyToStartContainers", "status": "False"},
+            ],
+            Lack.VOLUME,
+            id="a volume is on another node",
+        ),
+        pytest.param([{"type": "PodScheduled", "status": "True"}], None, id="downloading"),
+    ],
+)
+def test_a_pod_that_stays_pending_without_a_cause_gets_one(conditions, lack):
+    pod = build_pod({"waiting": {}}) | {"status": {"phase": "Pending", "conditions": conditions}}
+    pod["metadata"]["creationTimestamp"] = EARLY
+    pods, reader = [pod_health.trim_pod(pod)], SimpleNamespace(requeue_after=lambda _: None)
+
+    def find_lack(age):
+        now = parse_timestamp(EARLY) + age
+        stall = pod_health.add_stall(pod_health.observe(pods), pods, reader, now).unschedulable
+        return stall and stall.lack
+
+    assert (find_lack(timedelta(seconds=10)), find_lack(pod_health.STALL_TIME)) == (None, lack)
+
+
+@pytest.mark.parametrize("reason", ["Schedulable", "BindingError"])
+def test_another_schedulers_reason_is_no_scheduling_gate(reason):
+    condition = {"type": "PodScheduled", "status": "False", "reason": reason}
+    pod = build_pod({"waiting": {}}) | {"status": {"phase": "Pending", "conditions": [condition]}}
+    assert observe(pod).unschedulable == (Lack.SCHEDULER, reason)

@@ -4,7 +4,7 @@ import pytest
 
 from ingressctl.api.knative import keys, revision_overrides
 from ingressctl.api.kserve.rollouts import Progress
-from ingressctl.rollouts.sizing import Sizing
+from ingressctl.rollouts.pools import Sizing
 from ingressctl.sources.kserve.pods.names import SERVICE_LABEL
 from ingressctl.sources.kserve.rollouts.knative import revision_sizes, revision_state
 from tests.unit.sources.kserve.rollouts.knative_objects import API, READY, ROUTE, Service

@@ -1,0 +1,96 @@
+"""Exchange the only pod of a service whose plan sets `maxSurge: 0`. The service is down meanwhile.
+
+    State       Stable pods   Canary pods   Canary's share   Ends when
+    prepared    1             0             0%               `step_machine` calls `stop_stable`
+    stopped     0             1             0%, then 100%    the model is accepted or given up
+    restarting  1             0             0%               the stable version is ready
+
+A pod is asked for only once the other version's has gone, or has had `STOP_TIME` to go.
+"""
+
+from __future__ import annotations
+
+from datetime import datetime
+
+from ingressctl.api.kserve.rollout_sizes import STOPPED, Handover, Scale, Size
+from ingressctl.api.kserve.rollout_waits import Reason, Wait
+from ingressctl.api.records import replace
+from ingressctl.rollouts.exchange import BY_PLAN, STOP_TIME
+from ingressctl.rollouts.pools import Sizing, Split
+
+_CONSENT = Wait(
+    Reason.CONFIGURATION,
+    "the owner's consent to stop the service's only pod, which no new edit of the spec asks for; "
+    "to go ahead, raise attempt in the plan",
+)
+
+
+def stop_stable(size: Size, now: datetime) -> Size:
+    """Give the stable version's pod to the canary."""
+    handover = Handover(0, capped_until=now + STOP_TIME)
+    started = size.outage_since or now
+    return replace(size, exchange_at=now, exchange=BY_PLAN, handover=handover, outage_since=started)
+
+
+def restart_stable(size: Size, now: datetime) -> Size:
+    """Give it back."""
+    handover = Handover(0, is_canary=True, capped_until=now + STOP_TIME)
+    return replace(size, exchange_at=None, handover=handover, outage_since=size.outage_since or now)
+
+
+def decide(split: Split, size: Size, now: datetime) -> Sizing:
+    """Return the sizes and the share."""
+    size = replace(
+        size, needed=1, wanted=1, ready=split.canary.ready, missing=int(not split.stable.ready)
+    )
+    if size.is_stable_stopped and not _may_keep_pod(split):
+        size = restart_stable(size, now)
+    if size.is_stable_stopped:
+        return _run_canary(split, size, now)
+    if size.is_stable_restarting and not split.stable.ready:
+        return _run_stable(split, size, now)
+    size = replace(size, handover=None, outage_since=None)
+    return _prepare(split, Sizing(0, size if split.is_open else None, canary=STOPPED))
+
+
+def _may_keep_pod(split: Split) -> bool:
+    """A canary that serves keeps its pod when it is replaced by anything but its owner's edit."""
+    if split.is_returning and split.is_gradual and not split.weight:
+        return split.is_open and not split.may_stop_canary
+    return split.is_open
+
+
+def _prepare(split: Split, result: Sizing) -> Sizing:
+    if not split.is_open:
+        return result
+    if split.may_stop_stable:
+        return replace(result, is_stop_due=True)
+    return replace(result, wait=result.wait or _CONSENT)
+
+
+def _run_canary(split: Split, size: Size, now: datetime) -> Sizing:
+    canary = split.canary
+    if split.is_returning and not split.weight:
+        return Sizing(split.served, size, STOPPED, wait=_CONSENT)
+    size = replace(size, outage_since=None if split.served else size.outage_since or now)
+    if due := _wait_for_room(size, split.stable.placed + split.retired, canary.ready, now):
+        wait = Wait(Reason.DRAINING, "the earlier pod to stop and make room")
+        return Sizing(0, size, STOPPED, STOPPED, wait, due)
+    scale = Scale(canary.minimum) if split.served else Scale(1, is_capped=True)
+    return Sizing(split.weight, size, STOPPED, scale)
+
+
+def _run_stable(split: Split, size: Size, now: datetime) -> Sizing:
+    """Waiting requests would make its autoscaler ask for more pods than there is room for."""
+    stable = split.stable
+    due = _wait_for_room(size, split.canary.placed + split.retired, stable.placed, now)
+    subject = "the stable version to start again"
+    wait = Wait(Reason.STABLE, f"{subject}: {stable.shortage}" if stable.shortage else subject)
+    scale = STOPPED if due else Scale(1, is_capped=True)
+    return _prepare(split, Sizing(0, size, scale, STOPPED, wait, due))
+
+
+def _wait_for_room(size: Size, others: int, own: int, now: datetime) -> datetime | None:
+    """Return until when a version must wait for the other pods to go, or None."""
+    due = size.handover.capped_until if size.handover else None
+    return due if due and now < due and others and not own else None

@@ -1,0 +1,78 @@
+"""Decide whether the owner has asked for the outage with which `maxSurge: 0` replaces a last pod.
+
+An edited runtime, an upgrade of KServe or an edit of the plan can make a new version too, at a time
+that nobody chose. So only another spec, `attempt` or `skip` allows an outage, and each allows
+one. A revert to the spec that serves anyway allows none.
+"""
+
+from __future__ import annotations
+
+import hashlib
+
+import msgspec
+
+from ingressctl.api.kserve import rollouts
+from ingressctl.api.kserve.rollout_plans import Plan
+from ingressctl.api.kserve.rollout_sizes import Edits
+from ingressctl.api.kserve.rollouts import Progress
+from ingressctl.api.records import replace
+from ingressctl.rollouts.pools import Sizing
+from ingressctl.sources.kserve.inferenceservice.podspec import predictor_pod
+from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
+from ingressctl.sources.kserve.rollouts import model_identity, storage, target
+
+
+def may_stop_canary(scope: ServiceScope, canary: str) -> bool:
+    """Return whether the owner has edited the service since a canary got its only pod."""
+    plan = _read_plan(scope)
+    return bool(plan and hash_edit(scope, plan, canary) != _read_edits(scope, plan, canary).tried)
+
+
+def may_stop_stable(scope: ServiceScope, canary: str) -> bool:
+    """Return whether the owner also asks for something else than the stable version has."""
+    plan = _read_plan(scope)
+    if plan is None:
+        return False
+    edits = _read_edits(scope, plan, canary)
+    return hash_edit(scope, plan, canary) not in (edits.stable, edits.tried)
+
+
+def record(scope: ServiceScope, progress: Progress, sizing: Sizing) -> Edits | None:
+    """Return the edits to store."""
+    plan = _read_plan(scope)
+    if plan is None:
+        return None
+    edits, latest = (
+        _read_edits(scope, plan, progress.canary),
+        hash_edit(scope, plan, progress.canary),
+    )
+    # A progress that was complete already may not show the latest edit yet.
+    stored = rollouts.read_progress(scope.service.raw)
+    if progress.is_complete:
+        return edits if stored and stored.is_complete and stored.edits else Edits(latest, latest)
+    is_stopped = sizing.size and sizing.size.is_stable_stopped and not sizing.leaving_share
+    return replace(edits, tried=latest) if is_stopped else edits
+
+
+def _read_plan(scope: ServiceScope) -> Plan | None:
+    plan = rollouts.read_plan(scope.service.raw)
+    return plan if plan and plan.max_surge and plan.max_surge.is_zero else None
+
+
+def _read_edits(scope: ServiceScope, plan: Plan, canary: str) -> Edits:
+    """If the plan has only just got `maxSurge: 0`, a new model of the owner's may be waiting."""
+    stored, models = storage.read(scope)
+    if stored and stored.edits:
+        return stored.edits
+    accepted = models.accepted_spec if models else ""
+    is_new = model_identity.hash_own_spec(scope, canary) != accepted
+    is_waiting = is_new if accepted else scope.is_standard
+    latest = "" if is_waiting else hash_edit(scope, plan, canary)
+    return Edits(latest, latest)
+
+
+def hash_edit(scope: ServiceScope, plan: Plan, canary: str) -> str:
+    """Hash all that counts as an edit of the owner's."""
+    spec = predictor_pod.normalize(target.get_spec(scope.service, scope.mode, canary))
+    encoded = msgspec.json.encode([spec, plan.attempt, plan.skip], order="sorted")
+    return hashlib.sha256(encoded).hexdigest()[:16]

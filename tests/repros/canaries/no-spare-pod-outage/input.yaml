@@ -1,0 +1,14 @@
+apiVersion: serving.kserve.io/v1beta1
+kind: InferenceService
+metadata:
+  name: iris
+  namespace: team-a
+  annotations:
+    serving.kserve.io/deploymentMode: Knative
+    ingressctl.dev/rollout: '{maxSurge: 0, steps: [{weight: 10}, {weight: 100}]}'
+spec:
+  predictor:
+    minReplicas: 1
+    maxReplicas: 1
+    containers:
+    - {name: kserve-container, image: 'registry.example.com/model:2'}

@@ -3,15 +3,17 @@
 import asyncio
 import json
 import shlex
+from datetime import UTC, datetime
 
 import pytest
 
-from ingressctl.api.knative import revision_overrides
+from ingressctl.api.knative import keys, revision_overrides
 from ingressctl.api.kserve import rollout_legacy, rollout_pins, rollouts, route_labels, route_pins
 from ingressctl.api.kserve.rollout_sizes import Size
 from ingressctl.api.kserve.rollouts import Observed, Pin, Progress
 from ingressctl.api.records import replace
 from ingressctl.cluster.rollouts import release_hook
+from ingressctl.rollouts import last_pod
 from ingressctl.sources.kserve.inferenceservice.workloads import knative_traffic
 from tests.apiserver import builders
 from tests.cli.cli_runner import run
@@ -305,3 +307,52 @@ async def test_a_raised_minimum_is_restored_unless_its_controller_runs(
         2 if controller == "sized" else 0,
         bool(controller),
     )
+
+
+def put_deployment(cluster, name, replicas):
+    deployment = {"metadata": {"name": name, "namespace": "team-a"}, "spec": {"replicas": replicas}}
+    cluster.server.put({"apiVersion": "apps/v1", "kind": "Deployment", **deployment})
+
+
+NO_SPARE = {rollouts.PLAN_ANNOTATION: "{maxSurge: 0, steps: [{weight: 100}]}"}
+
+
+async def test_a_stopped_stable_revision_gets_the_only_pod_back(cluster):
+    cluster.store("Progressing", predictor=3)
+    server = cluster.server
+    server.patch("InferenceService", "m", {"metadata": {"annotations": NO_SPARE}})
+    parked = revision_overrides.diff_overrides(
+        {}, {revision_overrides.CLASS: revision_overrides.PARKED}
+    )
+    labels = {route_labels.SERVICE_LABEL: "m", keys.SERVICE: "m-predictor"}
+    for name, annotations, replicas in (("m-predictor-2", parked, 0), ("m-predictor-3", {}, 1)):
+        metadata = {
+            "name": name,
+            "namespace": "team-a",
+            "labels": labels,
+            "annotations": annotations,
+        }
+        server.put(
+            {"apiVersion": "serving.knative.dev/v1", "kind": "Revision", "metadata": metadata}
+        )
+        put_deployment(cluster, f"{name}-deployment", replicas)
+    await cluster.release(cluster.run_kserve, cluster.run_knative)
+    assert not revision_overrides.is_parked(server.get("Revision", "m-predictor-2"))
+    assert revision_overrides.is_parked(server.get("Revision", "m-predictor-3"))
+    assert server.get("Deployment", "m-predictor-3-deployment")["spec"]["replicas"] == 0
+
+
+@pytest.mark.parametrize(("is_serving", "sizes"), [(False, [1, 0]), (True, [0, 1])])
+async def test_a_stopped_predictor_starts_unless_the_canary_serves(cluster, is_serving, sizes):
+    obj = builders.service("m")
+    obj["metadata"]["annotations"] = NO_SPARE
+    obj["spec"]["canary"] = [{"trafficPercent": 0, "predictor": {"name": "next"}}]
+    cluster.server.put(obj)
+    size = last_pod.stop_stable(Size(1), datetime(2030, 1, 1, tzinfo=UTC))
+    size = replace(size, outage_since=None) if is_serving else size
+    cluster.set_progress(Progress("next", "Progressing", 1, 1, 100, size=size))
+    names = ("m-predictor", "m-next-predictor")
+    for name, replicas in zip(names, (0, 1), strict=True):
+        put_deployment(cluster, name, replicas)
+    await cluster.run("release-rollouts", "--only-pods")
+    assert [cluster.server.get("Deployment", name)["spec"]["replicas"] for name in names] == sizes

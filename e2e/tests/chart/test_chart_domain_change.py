@@ -85,7 +85,7 @@ def test_a_reinstall_forgets_the_domain_of_the_uninstalled_release(shell):
     assert install("old.example") == {"old.example"}
     shell.run("""
         kubectl patch configmap config-domain -n knative-serving -p '{"data": {"own.example": ""}}'
-        helm uninstall ingressctl -n again
+        helm uninstall ingressctl -n again --no-hooks
     """)
     assert install("new.example") == {"new.example", "own.example"}
     shell.run("helm upgrade ingressctl templates/chart -n again --reuse-values")

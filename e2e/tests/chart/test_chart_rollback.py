@@ -37,7 +37,7 @@ class Release:
         self.shell.run(f"kubectl -n ingressctl scale deploy/ingressctl-gateway --replicas={count}")
 
     def uninstall(self):
-        self.shell.run(f"{self._helm} uninstall ingressctl")
+        self.shell.run(f"{self._helm} uninstall ingressctl --no-hooks")
 
 
 @pytest.fixture(scope="module")

@@ -10,7 +10,7 @@ from e2e.bed import bed as beds
 from e2e.bed import poll
 from e2e.bed.kubectl import KubectlError
 from ingressctl.api.kserve import route_pins
-from ingressctl.cluster.rollouts import release_hook
+from ingressctl.cluster.rollouts import release_requests
 from ingressctl.core.drift import managed_fields
 from ingressctl.reconcile.resources import rbac
 
@@ -66,7 +66,7 @@ def cluster(bed):
         ("pinned", "controller", MOVE, False),
         ("pinned", "controller", route_pins.build_mark(None), False),
         ("pinned", CONTROLLER, MOVE, True),
-        ("pinned", release_hook.MANAGER, route_pins.build_mark(None), True),
+        ("pinned", release_requests.MANAGER, route_pins.build_mark(None), True),
         ("ending", "controller", {"metadata": {"finalizers": None}}, True),
     ],
 )

@@ -14,7 +14,7 @@ from ingressctl.cli.exit_status import CommandError
 from ingressctl.cli.inputs import cluster_reader
 from ingressctl.cli.output import console
 from ingressctl.cluster.client import api_errors, connection, rest
-from ingressctl.cluster.rollouts import release_hook
+from ingressctl.cluster.rollouts import release_hook, release_pods
 from ingressctl.cluster.rollouts.release_hook import Release
 from ingressctl.cluster.webhook import pin_configurations
 from ingressctl.cluster.webhook.pin_configurations import PinConfiguration
@@ -35,6 +35,10 @@ class ReleaseFlags:
             help="Do nothing while this MutatingWebhookConfiguration has the webhook for rollouts.",
         ),
     ] = ""
+    only_pods: Annotated[
+        bool,
+        typer.Option("--only-pods", help="Restore the sizes of the pods, and unpin no Route."),
+    ] = False
 
 
 @options.command
@@ -48,7 +52,8 @@ def command(
 
     The Helm chart runs it when it is uninstalled. Run it yourself after a helm rollback to an
     earlier version. It unpins each Knative Route and restores the minimum size of each revision,
-    which restarts no pod. Where the latest revision is not accepted, it first sets
+    which restarts no pod. With maxSurge: 0, it starts a stopped stable version, and stops the
+    canary. Where the latest revision is not accepted, it first sets
     canaryTrafficPercent to 0, and prints a warning.
 
     Examples:
@@ -76,12 +81,15 @@ def _release(
                 printer.warn(f"nothing is released, because {name} still runs rollouts")
                 return []
             kept = await _list_configurations(client, name, printer)
+            if flags.only_pods:
+                await _restore_pods(client, flags, selector, kept, printer)
+                return []
             releases = await release_hook.release_all(client, flags.namespace, selector, kept)
             printer.print_lines(f"released {item.ref}" for item in releases if not item.problem)
             for item in releases:
                 if item.problem:
                     printer.warn(f"{item.ref}: {item.problem}")
-            await _restore_revisions(client, flags, selector, kept, printer)
+            await _restore_pods(client, flags, selector, kept, printer)
             for configuration in kept:
                 if not configuration.pins_routes:
                     await _delete_configuration(client, configuration, printer)
@@ -110,7 +118,7 @@ async def _list_configurations(
     return [item for item in found if not name or item.name == name + rbac.ROUTE_PINS_SUFFIX]
 
 
-async def _restore_revisions(
+async def _restore_pods(
     client: rest.RestClient,
     flags: ReleaseFlags,
     selector: Selector,
@@ -118,7 +126,7 @@ async def _restore_revisions(
     printer: console.Printer,
 ) -> None:
     try:
-        restored = await release_hook.restore_revisions(client, flags.namespace, selector, kept)
+        restored = await release_pods.restore(client, flags.namespace, selector, kept)
     except api_errors.ApiStatusError as error:
         if error.status != api_errors.FORBIDDEN:
             raise

@@ -13,8 +13,6 @@ from functools import partial
 
 from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.formats.selectors import Selector
-from ingressctl.api.knative import revision_overrides
-from ingressctl.api.knative.names import build_child_name
 from ingressctl.api.kserve import (
     inferenceservices,
     pin_handover,
@@ -27,20 +25,18 @@ from ingressctl.api.kserve import (
 from ingressctl.api.kserve.pin_handover import Pinned
 from ingressctl.api.kserve.rollout_legacy import PERCENT_FIELD
 from ingressctl.api.records import Record, replace
-from ingressctl.api.refs import Kind, Raw, Ref, is_terminating, labels_of, ref_of
+from ingressctl.api.refs import Raw, Ref, is_terminating, labels_of, ref_of
 from ingressctl.api.traffic import FULL_PERCENT
-from ingressctl.cluster.client import api_errors, codec, object_patch, retries
+from ingressctl.cluster.client import api_errors, object_patch, retries
 from ingressctl.cluster.client.api_errors import ApiStatusError
-from ingressctl.cluster.client.rest import MERGE_PATCH, RestClient, get_if_exists
+from ingressctl.cluster.client.rest import RestClient, get_if_exists
+from ingressctl.cluster.rollouts.release_requests import MANAGER, get_path, list_objects, merge
 from ingressctl.cluster.telemetry.events import EventRecorder
 from ingressctl.cluster.webhook import pin_configurations
 from ingressctl.cluster.webhook.pin_configurations import PinConfiguration
-from ingressctl.core.kinds import DEPLOYMENT, KNATIVE_REVISION, KNATIVE_ROUTE, KNATIVE_SERVICE
+from ingressctl.core.kinds import KNATIVE_REVISION, KNATIVE_ROUTE, KNATIVE_SERVICE
 from ingressctl.core.results.outcome import Event
-from ingressctl.extensions.serving.resources import POD_AUTOSCALER
-from ingressctl.reconcile.resources import kinds
 
-MANAGER = "ingressctl-release"
 MAX_CONCURRENT_SERVICES = 8
 POLL_SECONDS = 1.0
 TIMEOUT_SECONDS = 40.0
@@ -74,55 +70,23 @@ async def release_all(
     """Release every held service. Raises ApiStatusError or TransportError if a list fails."""
     pins, releaser = await _list_pins(client, namespaces), _Releaser(client)
     releases = []
-    for obj in await _list(client, inferenceservices.KIND, namespaces):
+    for obj in await list_objects(client, inferenceservices.KIND, namespaces):
         names = pins.get(ref_of(obj), set())
         owners = [item for item in configurations if item.runs_rollouts and item.covers(obj)]
         is_stranded = not owners and rollout_legacy.find_held_component(obj)
-        # 0.9.0 continues a rollout with its pin, and only needs `restore_revisions`.
+        # 0.9.0 continues a rollout with its pin, and only needs `release_pods`.
         is_continued = any(item.pins_routes and not item.sizes_revisions for item in owners)
         if selector.selects(labels_of(obj)) and (names or is_stranded) and not is_continued:
             releases.append(releaser.release(obj, names, owners))
     return await asyncio.gather(*releases)
 
 
-async def restore_revisions(
-    client: RestClient,
-    namespaces: Collection[str],
-    selector: Selector,
-    configurations: Sequence[PinConfiguration] = (),
-) -> list[Ref]:
-    """Remove what rollouts have set on Revisions and PodAutoscalers, and return those objects.
-
-    Raises TransportError, or the first ApiStatusError once every other object is restored.
-    """
-    running = [item for item in configurations if item.runs_rollouts and item.sizes_revisions]
-    owners = {
-        ref_of(obj)
-        for obj in await _list(client, inferenceservices.KIND, namespaces)
-        if selector.selects(labels_of(obj)) and not any(item.covers(obj) for item in running)
-    }
-    restored, errors = [], []
-    for kind in (KNATIVE_REVISION, POD_AUTOSCALER.identity):
-        for obj in await _list(client, kind, namespaces):
-            patch = revision_overrides.build_restore_patch(obj)
-            if patch and route_labels.find_owner(obj) in owners:
-                try:
-                    if revision_overrides.needs_first_pod(obj):
-                        await _start_pod(client, ref_of(obj))
-                    await _merge(client, obj, patch)
-                    restored.append(ref_of(obj))
-                except ApiStatusError as error:
-                    if error.status != api_errors.NOT_FOUND:
-                        errors.append(error)
-    if errors:
-        raise errors[0]
-    return restored
-
-
 async def delete_if_unused(client: RestClient, configuration: PinConfiguration) -> bool:
     """Delete a webhook configuration unless its release has a pin left, and return which."""
     pins = await _list_pins(client, configuration.namespaces)
-    services = await _list(client, inferenceservices.KIND, configuration.namespaces) if pins else []
+    services = (
+        await list_objects(client, inferenceservices.KIND, configuration.namespaces) if pins else []
+    )
     if pins.keys() - {ref_of(obj) for obj in services if not configuration.covers(obj)}:
         return False
     await client.send("DELETE", f"{pin_configurations.PATH}/{configuration.name}")
@@ -179,7 +143,7 @@ class _Releaser:
     async def _unpin(self, ref: Ref, pins: Collection[str], is_steered: bool) -> Collection[str]:
         """Remove a service's pins, and return the components whose hold the user must remove."""
         async with self._slots:
-            obj = await self._client.get(_get_path(ref))
+            obj = await self._client.get(get_path(ref))
             components = await self._read_components(ref, pins)
             used = [item for item in components if get_mapping(obj, "spec", item.name)]
             held = pin_handover.select_held(obj, used)
@@ -188,8 +152,8 @@ class _Releaser:
         async with self._slots:
             await self._edit(ref, partial(rollout_legacy.downgrade_progress, held=held), "/status")
             for item in components:  # Knative would copy the annotation back to the Route
-                await _merge(self._client, item.service, rollout_pins.build_copy(None, None))
-                await _merge(self._client, item.route, rollout_pins.build_copy(None, None))
+                await merge(self._client, item.service, rollout_pins.build_copy(None, None))
+                await merge(self._client, item.route, rollout_pins.build_copy(None, None))
         plan = rollouts.read_plan(obj)
         return held - {plan.component} if plan and is_steered else held
 
@@ -199,7 +163,7 @@ class _Releaser:
         for item in unaccepted:
             tags = route_pins.list_tags(item.route)
             traffic = route_pins.build_targets(item.stable, FULL_PERCENT, tags)
-            await _merge(self._client, item.route, {"spec": {"traffic": traffic}})
+            await merge(self._client, item.route, {"spec": {"traffic": traffic}})
         if not all(item.can_be_held for item in unaccepted):
             raise _BlockedError(
                 f"its name is too long for the host that {PERCENT_FIELD} adds; install ingressctl "
@@ -236,27 +200,13 @@ class _Releaser:
         return sorted(pinned, key=lambda item: item.name == "predictor")
 
     async def _get(self, ref: Ref) -> Raw:
-        return await retries.send(partial(get_if_exists, self._client, _get_path(ref))) or {}
+        return await retries.send(partial(get_if_exists, self._client, get_path(ref))) or {}
 
     async def _edit(self, ref: Ref, transform: Callable[[Raw], Raw], subresource: str = "") -> Raw:
-        path = _get_path(ref) + subresource
+        path = get_path(ref) + subresource
         stored = await object_patch.patch(self._client, path, transform, manager=MANAGER)
         self._advanced_at = time.monotonic()
         return stored
-
-
-async def _merge(client: RestClient, obj: Raw, body: Raw) -> None:
-    if obj:
-        path, query = _get_path(ref_of(obj)), {"fieldManager": MANAGER}
-        await retries.send(partial(client.send, "PATCH", path, query, body, MERGE_PATCH))
-
-
-async def _start_pod(client: RestClient, revision: Ref) -> None:
-    ref = Ref(*DEPLOYMENT, revision.namespace, build_child_name(revision.name, "-deployment"))
-    path, body = f"{_get_path(ref)}/scale", {"spec": {"replicas": 1}}
-    await retries.send(
-        partial(client.send, "PATCH", path, {"fieldManager": MANAGER}, body, MERGE_PATCH)
-    )
 
 
 def _describe_holds(components: Collection[str]) -> str:
@@ -275,26 +225,8 @@ async def _list_pins(client: RestClient, namespaces: Collection[str]) -> dict[Re
     """Return the names of each InferenceService's pinned Knative Services and Routes."""
     pins: dict[Ref, set[str]] = {}
     for kind in (KNATIVE_SERVICE, KNATIVE_ROUTE):
-        for obj in await _list(client, kind, namespaces):
+        for obj in await list_objects(client, kind, namespaces):
             owner = route_labels.find_owner(obj)
             if owner and route_pins.get_stable(obj) and not is_terminating(obj):
                 pins.setdefault(owner, set()).add(ref_of(obj).name)
     return pins
-
-
-async def _list(client: RestClient, kind: Kind, namespaces: Collection[str]) -> list[Raw]:
-    found: list[Raw] = []
-    try:
-        for namespace in namespaces or ("",):
-            path = _get_path(Ref(*kind, namespace, "")).removesuffix("/")
-            async for page, _ in client.list_pages(path, codec.decode_object, retry=retries.send):
-                found += page
-    except ApiStatusError as error:
-        if error.status != api_errors.NOT_FOUND:  # KServe or Knative was uninstalled first
-            raise
-    return found
-
-
-def _get_path(ref: Ref) -> str:
-    resource = kinds.BY_IDENTITY[ref.group_kind]
-    return f"{resource.path(resource.versions[0], ref.namespace)}/{ref.name}"

@@ -1,13 +1,18 @@
 {{- /*
-Hand the services back to KServe once the controller is gone, or no longer runs rollouts. The Job has
-its own account, because Helm has deleted the controller's permissions by then.
+Hand the services back to KServe once the controller is gone, or no longer runs rollouts, and start
+each stable version that a rollout has stopped. The Job has its own account, because Helm has deleted
+the controller's permissions by then.
 */}}
 {{- include "ingressctl.applyDefaults" . }}
 {{- $hook := "" }}
+{{- $onlyPods := false }}
 {{- if has "rollouts" (include "ingressctl.components" . | splitList " ") }}
 {{- $hook = "post-delete" }}
 {{- else if has "rollouts" (include "ingressctl.installedComponents" . | splitList " ") }}
 {{- $hook = "post-upgrade" }}
+{{- else if and (has "workloads" .Values.write) (not .Values.dryRun) }}
+{{- $hook = "post-delete" }}
+{{- $onlyPods = true }}
 {{- end }}
 {{- if $hook }}
 {{- $mine := dict "root" . "component" "release-rollouts" }}
@@ -76,8 +81,12 @@ spec:
         imagePullPolicy: {{ .Values.image.pullPolicy }}
         args:
         - release-rollouts
+        {{- if $onlyPods }}
+        - --only-pods
+        {{- else }}
         # Whoever applies the output of `helm template` starts this Job with the release.
         - --webhook-configuration={{ $configuration }}
+        {{- end }}
         {{- range .Values.namespaces }}
         - --namespace={{ . }}
         {{- end }}

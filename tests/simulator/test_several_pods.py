@@ -18,6 +18,8 @@ from tests.simulator.busy_services import (
     pause_at,
 )
 from tests.simulator.failures import KNATIVE_SETUPS, abort
+from tests.simulator.twins import runs
+from tests.simulator.twins.histories import Event, History
 
 
 @in_each_setup
@@ -170,3 +172,42 @@ def test_a_history_with_several_pods(seed):
             if not team.progress.is_accepted:
                 fault(team, load)
         finish(team, load, "v1" if team.progress.phase == "RolledBack" else "v2")
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("setup", ["beside-Standard"])
+def test_the_status_says_that_kserve_sizes_a_canary(team):
+    team.fields = {"maxReplicas": 4}
+    team.ship_good()
+    assert "KServe keeps the canary at 1 pod(s) until its promotion" in team.progress.summary
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("setup", KNATIVE_SETUPS)
+def test_a_first_pod_outlives_the_progress_deadline_and_the_wait_names_it(team):
+    team.fields = {"minReplicas": 0}
+    team.commit()
+    team.cluster.settle()
+    version = team.propose(seconds=1200)
+    team.cluster.run(900)
+    assert "serving.knative.dev/progress-deadline" in team.progress.summary
+    assert team.cluster.pods.list_all(version)
+    team.cluster.run(1000)
+    team.expect_shares({version: 100})
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("setup", KNATIVE_SETUPS)
+def test_a_revision_that_was_parked_for_room_starts_no_pod_when_it_is_released(setup):
+    plan = {"steps": [{"weight": 100}]}
+    events = [Event(0, "room", {"quota": 5}), Event(10, "model", "good")]
+    history = History(
+        setup, 4, {"minReplicas": 1, "maxReplicas": 12}, plan, events, stop_seconds=30
+    )
+    with runs.start(history, has_plan=True) as run:
+        run.play(events)
+        run.finish()
+        run.cluster.run(60)
+        for _ in range(60):
+            run.cluster.run(5)
+            assert run.cluster.pods.list_all("v1") == []

@@ -1,0 +1,106 @@
+"""Compare a planned service with its twin, moment by moment. `excuses` lists what is allowed.
+
+- It lacks pods for its load no more than the twin, and no longer.
+- It follows its owner's bounds as soon, whichever version serves.
+- It has at most twice the twin's pods, and in the end no more than the twin.
+- It is Ready and has room for an edit whenever the twin does.
+
+`runs` checks that it ends, or names a remedy that ends it, and that it then writes nothing.
+"""
+
+from tests.simulator.invariants import ViolationError
+from tests.simulator.twins import excuses, runs
+from tests.simulator.twins.traffic import TICK_SECONDS
+
+LAG_TICKS = 15
+"""How much later than its twin a service may react: one window of an autoscaler."""
+GRACE_TICKS = 4
+"""How long a route may take to follow a pod."""
+READY_TICKS = 45
+_ONLY_WITH_A_PLAN = ("crash", "replacement", "promotion", "wait")
+
+
+def run(history):
+    """Run both twins, and compare them. Raises ViolationError."""
+    print(history)
+    with runs.start(history, has_plan=True) as planned:
+        try:
+            planned.play(history.events)
+            planned.finish()
+            planned.check_quiet()
+        finally:
+            print(planned.log)
+        seconds = planned.seconds
+    with runs.start(history, has_plan=False) as twin:
+        twin.play(event for event in planned.log if event.kind not in _ONLY_WITH_A_PLAN)
+        twin.cluster.run(seconds - twin.seconds + 2 * TICK_SECONDS)
+    compare(planned, twin)
+
+
+def compare(planned, twin):
+    for invariant, find_problem, ticks in (
+        ("it lacks no more pods", _find_lack, GRACE_TICKS),
+        ("it follows its owner's bounds", _find_ignored_bound, GRACE_TICKS),
+        ("it has at most twice the pods", _find_surplus, LAG_TICKS),
+        ("it is Ready and accepts edits", _find_unready, READY_TICKS),
+    ):
+        streak = 0
+        for tick in range(len(planned.samples)):
+            problem = find_problem(planned, twin, tick)
+            streak = streak + 1 if problem else 0
+            if streak > ticks:
+                raise _build_error(invariant, problem, planned, twin, tick)
+    last = len(planned.samples) - 1
+    extra = planned.samples[last].created - twin.samples[last].created
+    if extra > excuses.count_final_pods(planned):
+        problem = f"{extra} more pods are left"
+        raise _build_error("it ends with no more pods", problem, planned, twin, last)
+
+
+def _list_recent(twin, tick, ticks=LAG_TICKS):
+    return twin.samples[max(tick - ticks, 0) : tick + GRACE_TICKS]
+
+
+def _find_lack(planned, twin, tick):
+    lack = planned.samples[tick].lack
+    if not lack:
+        return ""
+    more = lack - max(sample.lack for sample in _list_recent(twin, tick))
+    return f"{more:.1f} more pods are missing" if more > excuses.count_lack(planned, tick) else ""
+
+
+def _find_ignored_bound(planned, twin, tick):
+    sample, bounds = planned.samples[tick], planned.moments[tick].bounds
+    if bounds["minReplicas"] <= sample.ready and sample.largest <= bounds["maxReplicas"]:
+        return ""
+    recent = _list_recent(twin, tick)
+    if sample.largest > max(bounds["maxReplicas"], *(item.largest for item in recent)):
+        return "" if excuses.is_sized_by_kserve(planned) else "a version exceeds maxReplicas"
+    missing = min(bounds["minReplicas"], *(item.ready for item in recent)) - sample.ready
+    is_excused = missing <= excuses.count_below_minimum(planned, tick)
+    return "" if is_excused else "fewer than minReplicas pods serve"
+
+
+def _find_surplus(planned, twin, tick):
+    created = planned.samples[tick].created
+    if created <= 2 * max(twin.samples[tick].created, 1):
+        return ""
+    ticks = max(excuses.count_remembered_ticks(planned, tick), 2 * LAG_TICKS)
+    most = max(sample.created for sample in _list_recent(twin, tick, ticks))
+    minimum = planned.moments[tick].bounds["minReplicas"]  # KServe may not have applied it yet
+    return f"{created} pods against {most}" if created > 2 * max(most, minimum, 1) else ""
+
+
+def _find_unready(planned, twin, tick):
+    def is_usable(sample):
+        return sample.is_ready and not sample.is_quota_full
+
+    if is_usable(planned.samples[tick]) or not is_usable(twin.samples[tick]):
+        return ""
+    return "" if excuses.may_be_unready(planned, tick) else "it is unready, or its quota is full"
+
+
+def _build_error(invariant, problem, planned, twin, tick):
+    state = f"{planned.samples[tick]}, but the twin has {twin.samples[tick]}"
+    seconds, progress = tick * TICK_SECONDS, planned.moments[tick].progress
+    return ViolationError(invariant, f"at {seconds}s, {problem}: {state}: {progress}")

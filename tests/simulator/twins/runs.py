@@ -1,0 +1,266 @@
+"""Run a history on one cluster, with or without its plan.
+
+Without a plan, a new model replaces the old one directly. Every model is healthy there, though it
+may be slow, because a twin that crashes would excuse anything.
+"""
+
+import copy
+from contextlib import contextmanager
+from typing import NamedTuple
+from unittest import mock
+
+from ingressctl.cluster.rollouts.gate_reader import GateReader
+from ingressctl.rollouts.gate_checks import GateCheck, GateResult
+from tests.simulator import failures
+from tests.simulator.comparisons import WRONG
+from tests.simulator.invariants import ViolationError
+from tests.simulator.pods import NEVER
+from tests.simulator.twins.histories import Event
+from tests.simulator.twins.traffic import SLOW, TICK_SECONDS, Traffic
+
+WARM_UP_SECONDS, FAULT_SECONDS = 120, 100
+SETTLE_SECONDS, QUIET_SECONDS = 420, 1200
+MAX_STALL_SECONDS, MAX_REMEDIES = 1400, 6
+"""A rollout that stands still for longer than its longest pause must name a remedy."""
+MAX_WRITES_PER_TICK = 250
+ENDINGS = {"slow": SLOW, "wrong": WRONG, "crashing": "-crashing", "failing": "-failing"}
+METRICS = {
+    "memory": {"scaleMetric": "memory", "scaleTarget": 80},
+    "both": {"autoScaling": {"metrics": [{"type": "External", "external": {"metric": {}}}]}},
+}
+
+
+class Moment(NamedTuple):
+    """What the invariants and their excuses need beside a sample."""
+
+    bounds: dict
+    plan: dict
+    progress: object
+    is_capped: bool
+
+
+class Run:
+    """The samples of one twin, from the start of its history."""
+
+    def __init__(self, history, team, *, has_plan):
+        self.history, self.team, self.has_plan = history, team, has_plan
+        self.cluster, self.log = team.cluster, []
+        """The events so far, with the remedies and the faults that the models have caused."""
+        self.moments, self._writes, self._progress = [], 0, (None, None)
+        self.bounds, self._has_traffic_since = history.bounds, {}
+        team.load_seconds = lambda: history.load_seconds
+        self.traffic = Traffic(team, history.load, history.metric)
+        self.cluster.run(WARM_UP_SECONDS)
+        pods = self.cluster.pods
+        pods.start_seconds["v1"], pods.stop_seconds = history.load_seconds, history.stop_seconds
+        self._start, self.samples = self.cluster.loop.time(), []
+        self.traffic.samples, self.traffic.on_sample = self.samples, self._record
+        self._writes = len(self.cluster.api.writes)
+
+    @property
+    def seconds(self):
+        return self.cluster.loop.time() - self._start
+
+    @property
+    def progress(self):
+        stored = self.team.stored
+        if self._progress[0] is not stored:
+            self._progress = stored, self.team.progress
+        return self._progress[1]
+
+    def play(self, events):
+        for event in events:
+            self.cluster.run(max(event.seconds - self.seconds, 0))
+            self.apply(event.kind, event.value)
+
+    def apply(self, kind, value=None):
+        self.log.append(Event(round(self.seconds), kind, value))
+        getattr(self, "_" + kind.replace(" ", "_"))(value)
+
+    def finish(self):
+        """Let the rollout end, with the remedies that its status names. Raises ViolationError."""
+        for _ in range(MAX_REMEDIES):
+            if self._wait_for_end():
+                break
+            self.apply(*self._find_remedy())
+        else:
+            raise ViolationError("it ends", f"no remedy helps: {self.progress}")
+        if self.team.canary and self.progress and self.progress.is_complete:
+            self.cluster.run(SETTLE_SECONDS)
+            self.apply("promotion")
+
+    def check_quiet(self):
+        """Raises ViolationError if the controller keeps writing."""
+        self._wait_until_quiet()
+        before = len(self.cluster.api.writes)
+        self.cluster.run(QUIET_SECONDS)
+        if writes := self.cluster.api.writes[before:]:
+            raise ViolationError("it writes nothing at rest", f"{writes[:6]}: {self.progress}")
+
+    def _wait_until_quiet(self):
+        cluster = self.cluster
+        for _ in range(20):
+            cluster.run(SETTLE_SECONDS / 2)
+            is_busy = cluster.pods.starting or cluster.pods.terminating
+            if not is_busy and cluster.loop.time() - cluster.changed_at >= SETTLE_SECONDS:
+                return
+
+    def _wait_for_end(self):
+        position, since = None, self.seconds
+        while self.seconds - since < MAX_STALL_SECONDS + 2 * self.history.load_seconds:
+            self.cluster.run(20)
+            progress = self.progress
+            if progress is None or progress.is_complete or progress.stage == "RolledBack":
+                return True
+            if progress.stage == "AwaitingApproval" and self.seconds - since > SETTLE_SECONDS:
+                return False
+            has_timeout = progress.waiting_since is not None
+            if has_timeout or position != (progress.step, progress.share, progress.stage):
+                position, since = (progress.step, progress.share, progress.stage), self.seconds
+        return False
+
+    def _find_remedy(self):
+        summary, plan = self.progress.summary, self.team.plan
+        steps = [*plan.get("steps", ()), {"weight": 100}]
+        remedies = {
+            "add a step": ("plan", {"steps": steps}),
+            "raise attempt": ("plan", {"attempt": plan.get("attempt", 1) + 1}),
+            "maxSurge: 0": ("plan", {"maxSurge": 0}),
+            "lower maxSurge": ("plan", {"maxSurge": 1}),
+            "raise that ResourceQuota": ("room", {}),
+            "add a node": ("room", {}),
+            "does not terminate": ("wait", 600),
+            "IC7222": ("abort", None),
+        }
+        named = [remedy for text, remedy in remedies.items() if text in summary]
+        if "add a step" in summary:
+            return named[0]
+        untried = [item for item in named if item not in [event[1:] for event in self.log[-3:]]]
+        if not named:
+            raise ViolationError("it ends", f"no remedy is named: {self.progress}")
+        return self.cluster.timing.choice(untried or named)
+
+    def _record(self):
+        progress, team = self.progress, self.team
+        handover = progress and progress.size and progress.size.handover
+        until = handover and getattr(handover, "capped_until", None)
+        is_capped = bool(until) and self.cluster.api.now() < until
+        self.moments.append(Moment(self.bounds, team.plan, progress, is_capped))
+        writes, self._writes = (
+            len(self.cluster.api.writes) - self._writes,
+            len(self.cluster.api.writes),
+        )
+        if writes > MAX_WRITES_PER_TICK:
+            raise ViolationError("no write loop", f"{self.cluster.api.writes[-8:]}: {progress}")
+        version = team.canary or team.predictor
+        if self.has_plan and progress and progress.share and progress.is_open:
+            since = self._has_traffic_since.setdefault(version, self.seconds)
+            if "-crashing" in version and 0 <= self.seconds - since - FAULT_SECONDS < TICK_SECONDS:
+                self.log.append(Event(round(self.seconds), "crash"))
+                self.cluster.pods.crash(version, 1)
+
+    def check_gate(self, state, now):
+        version = self.team.canary or self.team.predictor
+        since = self._has_traffic_since.get(version, self.seconds)
+        is_failing = "-failing" in version and self.seconds - since >= FAULT_SECONDS
+        result = GateResult("passed")
+        if is_failing and not state.progress.held:
+            result = GateResult("failed", "gate quality failed")
+        return GateCheck(now, (result,), is_idle=True)
+
+    def _commit(self):
+        self.cluster.apply(self.team.build())
+
+    def _load(self, pods):
+        self.traffic.pods = pods
+
+    def _bounds(self, bounds):
+        self.bounds = bounds
+        self.team.fields |= bounds
+        self._commit()
+
+    def _room(self, limits):
+        self.cluster.pods.limit(**limits)
+
+    def _wait(self, seconds):
+        self.cluster.run(seconds)
+
+    def _slow_stop(self, seconds):
+        """The pods that are deleted in the next minutes stay Terminating."""
+        pods = self.cluster.pods
+        pods.stop_seconds = seconds
+        self.cluster.loop.call_later(200, setattr, pods, "stop_seconds", self.history.stop_seconds)
+
+    def _model(self, kind):
+        team = self.team
+        version = f"v{len(team.models) + 1}{ENDINGS.get(kind, '')}"
+        team.models.append(version)
+        is_stuck = kind == "stuck" and self.has_plan
+        self.cluster.pods.start_seconds[version] = NEVER if is_stuck else self.history.load_seconds
+        if kind != "wrong" or not self.has_plan:
+            team.allowed.add(version)
+        if team.mode == "Standard" and self.has_plan:
+            if team.canary and self.progress and self.progress.is_complete:
+                team.predictor = team.canary
+            elif team.canary:
+                self.log.append(Event(round(self.seconds), "replacement"))
+            team.canary = version
+        else:
+            team.predictor = version
+        self._commit()
+
+    def _revert(self, _):
+        self.team.predictor, self.team.canary = "v1", ""
+        self._commit()
+
+    def _promotion(self, _):
+        team = self.team
+        if not (self.history.has_no_spare and self.traffic.samples[-1].created == 1):
+            self.apply("room", {})  # as IC7226 advises
+        if team.canary:
+            team.predictor, team.canary = team.canary, ""
+            self._commit()
+
+    def _plan(self, fields):
+        if self.has_plan:
+            self.team.plan = self.team.plan | fields
+            self._commit()
+
+    def _abort(self, sync_seconds):
+        """Where an abort removes the plan, a deployer restores it."""
+        if not (self.has_plan and self.progress and self.progress.is_open):
+            return
+        if self.progress.is_accepted:
+            return
+        if self.history.setup == "beside-Knative" or sync_seconds is None:
+            failures.abort(self.team)
+            return
+        self.team.remove_plan()
+        self.cluster.loop.call_later(sync_seconds, self._commit)
+
+    def _restart(self, _):
+        if self.has_plan and self.history.setup == "beside-Knative":
+            failures.restart_controller(self.team, None)
+        elif self.has_plan:  # the controller is also this cluster's autoscaler
+            self.cluster.crash()
+            self.cluster.loop.call_later(2, self.cluster.start)
+
+
+@contextmanager
+def start(history, *, has_plan):
+    """Yield the run of a service that has its size."""
+
+    def prepare(team):
+        team.plan = copy.deepcopy(history.plan) if has_plan else {}
+        team.fields = history.bounds | METRICS.get(history.metric, {})
+
+    async def check_gates(_reader, _ref, state, now):
+        return run.check_gate(state, now)
+
+    seed = history.seed * 3  # beside KServe, the controller then has only the rollouts
+    with (
+        mock.patch.object(GateReader, "check", check_gates),
+        failures.start(history.setup, seed=seed, prepare=prepare) as team,
+    ):
+        run = Run(history, team, has_plan=has_plan)
+        yield run

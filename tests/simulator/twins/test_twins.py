@@ -1,0 +1,37 @@
+"""A plan is never worse than no plan. `invariants` says what that means."""
+
+import os
+
+import pytest
+
+from tests import tiers
+from tests.simulator.twins import histories, invariants
+from tests.simulator.twins.histories import Event, History
+
+SOAK_HISTORIES = int(os.environ.get("INGRESSCTL_TWIN_HISTORIES", "2000"))
+FIRST_SEED = int(os.environ.get("INGRESSCTL_TWIN_SEED", "0"))
+
+
+@pytest.mark.parametrize("seed", tiers.sample(range(100), 12))
+def test_a_sample_of_histories(seed):
+    invariants.run(histories.draw(seed))
+
+
+@pytest.mark.soak
+@pytest.mark.parametrize("seed", range(FIRST_SEED, FIRST_SEED + SOAK_HISTORIES))
+def test_many_histories(seed):
+    invariants.run(histories.draw(seed))
+
+
+@pytest.mark.parametrize("setup", tiers.sample(["beside-Knative", "alone-Knative"]))
+def test_the_owner_scales_up_during_a_step(setup):
+    plan = {"steps": [{"weight": 10, "pause": "20m"}, {"weight": 100}]}
+    six = {"minReplicas": 6, "maxReplicas": 6}
+    events = [Event(10, "model", "good"), Event(100, "bounds", six), Event(160, "load", 4)]
+    invariants.run(History(setup, 2, {"minReplicas": 2, "maxReplicas": 2}, plan, events))
+
+
+def test_the_load_rises_while_a_canary_has_all_traffic():
+    plan, bounds = {"steps": [{"weight": 100}]}, {"minReplicas": 1, "maxReplicas": 12}
+    events = [Event(10, "model", "good"), Event(300, "load", 7)]
+    invariants.run(History("alone-Standard", 2, bounds, plan, events))

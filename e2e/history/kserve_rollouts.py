@@ -62,8 +62,11 @@ class Team:
         )
 
     @contextmanager
-    def serve(self) -> Iterator[None]:
-        """Create the service, and send requests of which none may fail or reach another version."""
+    def serve(self, *, may_be_down: bool = False) -> Iterator[None]:
+        """Create the service, and send requests of which none may fail or reach another version.
+
+        If it `may_be_down`, a request may also get no response from any model.
+        """
         rows = "\n".join(json.dumps({"instances": [row]}) for row in range(20))
         self._commands.run(f"kubectl create namespace {self.namespace}")
         self.kubectl(f"create configmap requests --from-literal=rows.jsonl={shlex.quote(rows)}")
@@ -81,7 +84,7 @@ class Team:
                 loop.run(self.traffic.stop())
         print(f"{self.traffic.sent} requests, {len(self.traffic.failures)} failed")
         expected = [f'"{version}"' for version in self.failing]
-        failures = self.traffic.failures
+        failures = [item for item in self.traffic.failures if not may_be_down or "bad" in item.text]
         assert all(any(name in item.text for name in expected) for item in failures), failures
 
     def kubectl(self, arguments: str) -> str:

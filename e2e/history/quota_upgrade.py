@@ -31,9 +31,15 @@ def check(
     parked: Team,
     upgrade: Callable[[], object],
     roll_back: Callable[[], object],
+    succeeded: Sequence[Team] = (),
 ) -> None:
-    """Run the rollouts on the installed release. Each callback returns once its controller runs."""
-    teams = [*shrunken, parked]
+    """Run the rollouts on the installed release. Each callback returns once its controller runs.
+
+    The `succeeded` ones have a Standard-mode canary with all traffic.
+    """
+    teams = [*shrunken, *succeeded, parked]
+    for team in succeeded:
+        team.plan, team.fields = {"steps": [_LAST]}, {"maxReplicas": PODS}
     for team in shrunken:
         team.plan, team.timeout_seconds = {"steps": [_WAITING, _LAST]}, 600
         team.fields = {"minReplicas": PODS, "maxReplicas": PODS}
@@ -42,6 +48,9 @@ def check(
     with ExitStack() as serving:
         for team in teams:
             serving.enter_context(team.serve())
+        for team in succeeded:
+            team.ship("v2")
+        maxima = list(map(_read_canary_maximum, succeeded))
         _start_rollouts(shrunken, parked)
         before = [_read_state(team) for team in teams]
 
@@ -50,6 +59,7 @@ def check(
         time.sleep(REST_SECONDS)
         assert [_read_state(team) for team in teams] == before
         assert _has_parked_revision(parked)
+        assert all(_read_canary_maximum(team) == PODS for team in succeeded)
 
         _set_steps(shrunken, _PASSED, _NEXT, _LAST)
         _wait_for_each("a cap", shrunken, _has_cap)
@@ -60,7 +70,8 @@ def check(
             progress = rollouts.read_progress(team.read())
             assert progress
             assert (progress.phase, progress.step) == ("Progressing", 2)
-        assert _read_state(parked) == before[-1]
+        assert list(map(_read_state, (*succeeded, parked))) == before[len(shrunken) :]
+        assert list(map(_read_canary_maximum, succeeded)) == maxima
         assert _has_parked_revision(parked)
 
         for team in shrunken:
@@ -114,6 +125,11 @@ def _list(team: Team, kinds: str) -> list[dict[str, Any]]:
 
 def _list_stable_hpas(team: Team) -> list[dict[str, Any]]:
     return _list(team, "hpa --field-selector=metadata.name=iris-predictor")
+
+
+def _read_canary_maximum(team: Team) -> int:
+    (autoscaler,) = _list(team, "hpa --field-selector=metadata.name=iris-v2-predictor")
+    return int(autoscaler["spec"]["maxReplicas"])
 
 
 def _list_pods(team: Team) -> set[str]:

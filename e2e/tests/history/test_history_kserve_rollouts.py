@@ -123,6 +123,18 @@ def test_an_abort_under_a_full_quota_warns_and_returns_every_pod(shell):
         team.wait_for_pods({"v1": PODS})
 
 
+def test_an_only_pod_is_replaced_and_comes_back_after_a_wrong_model(shell):
+    team = Team(shell, "single")
+    team.plan = {**team.plan, "maxSurge": 0, "steps": [{"weight": 100}]}
+    team.fields = {"maxReplicas": 1}
+    with team.serve(may_be_down=True):
+        team.kubectl("create quota pods --hard=pods=1")
+        team.ship("v2")
+        team.ship_bad("bad3")
+        team.wait_for_pods({"v2": 1})
+    assert "RolloutOutageEnded" in team.kubectl("get events")
+
+
 def test_an_uninstall_releases_only_accepted_models(shell):
     rested, rejected = Team(shell, "rested"), Team(shell, "rejected")
     with rested.serve(), rejected.serve():

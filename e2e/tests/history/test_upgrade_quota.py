@@ -26,4 +26,5 @@ def test_a_shrunken_and_a_parked_revision_stay_and_no_cap_is_left(bed, pods, rel
         chart.wait_for_release(bed)
 
     shrunken = [OwnTeam(shell, mode.lower(), mode) for mode in MODES]
-    quota_upgrade.check(shrunken, OwnTeam(shell, "parked", "Knative"), upgrade, roll_back)
+    parked, succeeded = OwnTeam(shell, "parked", "Knative"), OwnTeam(shell, "full", "Standard")
+    quota_upgrade.check(shrunken, parked, upgrade, roll_back, [succeeded])

@@ -102,8 +102,8 @@ def _has_room_again(split: Split, size: Size) -> bool:
         return not split.max_surge
     if split.canary.shortage:
         return False
-    if _count_placed(split, size) > size.needed + exchange.surge:
-        return exchange.keeps_pending  # nodes have arrived
+    if exchange.keeps_pending:  # whether nodes have arrived
+        return split.stable.ready + split.canary.placed > size.needed + exchange.surge
     if exchange.false_room is None:
         return False
     # A quota can show a freed pod before the pod's own deletion is seen.

@@ -21,11 +21,8 @@ from ingressctl.rollouts.pools import Pool, Split, divide_up
 def measure(split: Split, size: Size, now: datetime, *, is_resting: bool) -> Size:
     """Return the size with its `needed`, `measured` and `initial` up to date."""
     stable = split.stable
-    size = _follow_lower_minimum(split, size, now)
-    needed, measured = size.needed, size.measured
-    if not size.lowered_at:
-        measured = max(measured, _read_stable(split, size, is_resting=is_resting))
-        needed = max(needed, measured, _read_canary(split, size, is_resting=is_resting))
+    measured = max(size.measured, _read_stable(split, size, is_resting=is_resting))
+    needed = max(size.needed, measured, _read_canary(split, size, is_resting=is_resting))
     if is_resting and stable.desired > stable.floor and split.served < FULL_PERCENT:
         measured = _count_most(stable, FULL_PERCENT - split.served)
     if split.is_returning:  # a slow canary must not delay its own rollback
@@ -42,15 +39,6 @@ def measure(split: Split, size: Size, now: datetime, *, is_resting: bool) -> Siz
 def count_stable_need(split: Split, size: Size) -> int:
     """Return the need as far as the stable version has shown it. The canary may be slower."""
     return min(max(size.measured, split.stable.minimum, 1), size.needed)
-
-
-def _follow_lower_minimum(split: Split, size: Size, now: datetime) -> Size:
-    """Forget a need that came from the old minimum, and let the autoscalers forget it too."""
-    if size.basis and split.stable.minimum < size.basis.minimum:
-        return replace(size, needed=size.measured, lowered_at=now)
-    if size.lowered_at and now >= size.lowered_at + split.window:
-        return replace(size, lowered_at=None)
-    return size
 
 
 def _read_stable(split: Split, size: Size, *, is_resting: bool) -> int:

@@ -13,7 +13,8 @@ The first row that applies gives the state:
 
 A rollout *rests* once no traffic has moved for `LONG_WAIT`, or for one autoscaler window if one
 version has all of it. Each version that waits for no pod then has at most the owner's minimum, and
-the need follows the autoscalers down.
+the need follows the autoscalers down. A lowered `minReplicas` may have hidden the load, so it causes
+a rest of one window, at whose end the need is measured again.
 """
 
 from __future__ import annotations
@@ -90,7 +91,9 @@ def _observe(split: Split, size: Size, now: datetime) -> Size:
         return size  # requests that wait for a pod say nothing about the load
     size = _restart_clocks(split, size, now)
     if split.is_open or split.served:
-        size = need.measure(split, size, now, is_resting=_is_resting(size, now))
+        is_relearned = size.lowered_at is not None and now >= size.lowered_at + split.window
+        size = replace(size, lowered_at=None) if is_relearned else size
+        size = need.measure(split, size, now, is_resting=is_relearned or _is_resting(size, now))
     canary_need = split.canary.limit(max(size.needed, split.canary.minimum))
     wanted = count_part(canary_need, max(split.weight, split.served))
     size = replace(
@@ -112,8 +115,11 @@ def _observe(split: Split, size: Size, now: datetime) -> Size:
 def _restart_clocks(split: Split, size: Size, now: datetime) -> Size:
     """Postpone the rest whenever traffic moves, and until a wait for a node has its exchange."""
     basis, handover = size.basis, size.handover
-    if basis and basis.weight != split.weight and handover and handover.freed_at:
-        size = replace(size, handover=None)  # an autoscaler may have taken a pod back in the pause
+    is_retaken = handover and handover.freed_at and split.stable.ready > handover.pods
+    if basis and basis.weight != split.weight and is_retaken:
+        size = replace(size, handover=None)  # the next step need not wait to free that pod again
+    if basis and split.stable.minimum < basis.minimum:
+        size = replace(size, lowered_at=now)
     has_moved = basis is None or (basis.weight, basis.served) != (split.weight, split.served)
     if has_moved or size.release_at is None:
         return replace(size, release_at=now + (LONG_WAIT if split.served else split.window))
@@ -169,7 +175,7 @@ def _advance(split: Split, result: Sizing, now: datetime) -> Sizing:
     """Complete the sizes of a step with its rest, and with what it waits for."""
     canary, size = split.canary, result.size
     assert size is not None
-    is_resting = _is_resting(size, now)
+    is_resting = _is_resting(size, now) or size.lowered_at is not None
     if is_resting and not (split.served and exchange.is_forbidden(split, size)):
         result = replace(result, stable=_lower(result.stable, split.stable.minimum))
     can_follow_load = not (canary.is_fixed or canary.shortage)
@@ -202,8 +208,11 @@ def _unblock(split: Split, result: Sizing) -> Sizing:
     share = min(result.share, split.served)
     if split.stable.is_blocking:
         result = replace(result, share=share, stable=Scale(split.stable.placed, is_capped=True))
+    withdrawn = Scale(split.canary.placed, is_capped=True)
     if split.canary.is_blocking:
-        result = replace(result, share=share, canary=Scale(split.canary.placed, is_capped=True))
+        return replace(result, share=share, canary=withdrawn)
+    if split.room == 0 and result.share > split.served:  # the next request would block it again
+        return replace(result, canary=withdrawn)
     return result
 
 

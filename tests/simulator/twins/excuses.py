@@ -8,12 +8,18 @@ from tests.simulator.twins.traffic import TICK_SECONDS
 WINDOW_SECONDS = 60
 
 
+def is_sized_by_kserve(run):
+    """Beside KServe in Standard mode, the sizes are KServe's. The status says so."""
+    return run.history.setup == "beside-Standard"
+
+
 def count_lack(run, tick):
     """Return how many more pods than its twin the service may lack for its load."""
-    # Rounding: an autoscaler reports whole pods, so a need that is read from one can be one short.
-    rounding = 1.01 if run.samples[tick].load > 1 else 0.5
+    load = run.samples[tick].load
+    # An autoscaler reports whole pods, so a need that is read from one can be one short.
+    rounding = 1.01 if load > 1 else 0.5
     # The owner's lower maximum may reach the serving pods before the twin's new revision is ready.
-    above_maximum = max(run.samples[tick].load - run.moments[tick].bounds["maxReplicas"], 0)
+    above_maximum = max(load - run.moments[tick].bounds["maxReplicas"], 0)
     return rounding + above_maximum + count_below_minimum(run, tick)
 
 
@@ -21,35 +27,8 @@ def count_below_minimum(run, tick):
     """Return by how many pods the service may stay below `minReplicas`."""
     if is_sized_by_kserve(run) or _is_recovering(run, tick):
         return math.inf
-    # A canary that starts, or that was rejected, has one pod's room.
-    return _count_consented(run, tick) + run.samples[tick].is_room_full
-
-
-def is_sized_by_kserve(run):
-    """KServe sizes the Deployments in Standard mode. The status must say so."""
-    return run.history.setup == "beside-Standard"
-
-
-def _count_consented(run, tick):
-    """`maxSurge: 0` allows one pod less, while the status announces that."""
-    progress = run.moments[tick].progress
-    return int(bool(progress and progress.size and getattr(progress.size, "outage_since", None)))
-
-
-def _is_recovering(run, tick):
-    """A crash takes a pod, and an abort moves all traffic at once. New pods must then load."""
-    history = run.history
-    seconds = 2 * WINDOW_SECONDS + history.stop_seconds + history.load_seconds
-    # In Standard mode, so does an edit that removes the canary's pods. IC7225 warns of that.
-    edits = ("revert", "replacement") if history.setup == "alone-Standard" else ()
-    return _has_happened(run, tick, seconds, "crash", "abort", *edits)
-
-
-def _has_happened(run, tick, seconds, *kinds):
-    now = tick * TICK_SECONDS
-    return any(
-        item.kind in kinds and -TICK_SECONDS <= now - item.seconds <= seconds for item in run.log
-    )
+    # A version without traffic, such as a canary that starts, takes one pod's room.
+    return _is_short_by_consent(run, tick) + run.samples[tick].is_room_full
 
 
 def count_remembered_ticks(run, tick):
@@ -60,26 +39,60 @@ def count_remembered_ticks(run, tick):
     return tick if has_moved or run.moments[tick].plan.get("maxSurge") == "100%" else 0
 
 
-def may_be_unready(run, tick):
-    """A step may need the quota's last pod, and a model that does not start is not Ready."""
-    moment, sample = run.moments[tick], run.samples[tick]
-    progress = moment.progress
-    if progress is None or is_sized_by_kserve(run):
-        return is_sized_by_kserve(run) or _is_recovering(run, tick)
-    if progress.wait or progress.phase == "RolledBack" or _count_consented(run, tick):
-        return True
-    if not progress.is_open:  # a predictor keeps a pod until the promotion, and then grows
-        return run.history.setup == "alone-Standard"
-    need = progress.size.needed if progress.size else 1
-    pods = (math.ceil(need * share / 100) for share in (progress.share, 100 - progress.share))
-    is_needed = sum(max(count, 1) for count in pods) >= sample.created
-    return is_needed or moment.plan.get("maxSurge") == "100%"
+def count_surplus(run, tick):
+    """Return how many pods the service may have above twice its twin's."""
+    return int(_has_idle_predictor(run, tick))
 
 
 def count_final_pods(run):
     """A rejected model keeps one pod for debugging."""
-    tick = len(run.moments) - 1
-    progress = run.moments[tick].progress
+    progress = run.moments[-1].progress
     if is_sized_by_kserve(run):
         return math.inf
     return int(progress is not None and progress.phase == "RolledBack")
+
+
+def may_be_unready(run, tick):
+    """Return whether the service may be unready, or have a full quota."""
+    moment, progress = run.moments[tick], run.moments[tick].progress
+    if is_sized_by_kserve(run) or _is_recovering(run, tick) or _has_idle_predictor(run, tick):
+        return True
+    if progress is None or progress.is_complete:
+        return _is_short_by_consent(run, tick)
+    if progress.wait or progress.phase == "RolledBack":  # its latest revision is not ready
+        return True
+    # The step needs the quota's last pod, or the plan keeps it for a rollback.
+    need = progress.size.needed if progress.size else 1
+    parts = (math.ceil(need * share / 100) for share in (progress.share, 100 - progress.share))
+    is_needed = sum(max(pods, 1) for pods in parts) >= run.samples[tick].created
+    return is_needed or moment.plan.get("maxSurge") == "100%"
+
+
+def _is_short_by_consent(run, tick):
+    """`maxSurge: 0` allows one pod less, while the status announces that."""
+    progress = run.moments[tick].progress
+    return bool(progress and progress.size and progress.size.outage_since)
+
+
+def _is_recovering(run, tick):
+    """A crash takes a pod, and an abort moves all traffic at once. New pods must then load.
+
+    In Standard mode, so does an edit that removes the canary's pods, of which IC7225 warns.
+    """
+    edits = ("revert", "replacement") if run.history.setup == "alone-Standard" else ()
+    return _has_happened(run, tick, "crash", "abort", *edits)
+
+
+def _has_idle_predictor(run, tick):
+    """A Standard-mode predictor keeps one pod after a success, and grows in the promotion."""
+    if run.history.setup != "alone-Standard":
+        return False
+    progress = run.moments[tick].progress
+    return bool(progress and progress.is_complete) or _has_happened(run, tick, "promotion")
+
+
+def _has_happened(run, tick, *kinds):
+    """Return whether such an event is recent enough that its pods may still be missing."""
+    seconds = 2 * WINDOW_SECONDS + run.history.stop_seconds + run.history.load_seconds
+    ages = (tick * TICK_SECONDS - event.seconds for event in run.log if event.kind in kinds)
+    return any(-TICK_SECONDS <= age <= seconds for age in ages)

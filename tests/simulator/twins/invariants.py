@@ -52,7 +52,9 @@ def compare(planned, twin):
                 raise _build_error(invariant, problem, planned, twin, tick)
     last = len(planned.samples) - 1
     extra = planned.samples[last].created - twin.samples[last].created
-    if extra > excuses.count_final_pods(planned):
+    # A twin that never gets its slow model to start needs fewer pods.
+    is_slower = planned.samples[last].is_slow and not twin.samples[last].is_slow
+    if extra > excuses.count_final_pods(planned) and not is_slower:
         problem = f"{extra} more pods are left"
         raise _build_error("it ends with no more pods", problem, planned, twin, last)
 
@@ -88,7 +90,8 @@ def _find_surplus(planned, twin, tick):
     ticks = max(excuses.count_remembered_ticks(planned, tick), 2 * LAG_TICKS)
     most = max(sample.created for sample in _list_recent(twin, tick, ticks))
     minimum = planned.moments[tick].bounds["minReplicas"]  # KServe may not have applied it yet
-    return f"{created} pods against {most}" if created > 2 * max(most, minimum, 1) else ""
+    allowed = 2 * max(most, minimum, 1) + excuses.count_surplus(planned, tick)
+    return f"{created} pods against {most}" if created > allowed else ""
 
 
 def _find_unready(planned, twin, tick):

@@ -36,7 +36,6 @@ class Moment(NamedTuple):
     bounds: dict
     plan: dict
     progress: object
-    is_capped: bool
 
 
 class Run:
@@ -115,8 +114,11 @@ class Run:
             if progress.stage == "AwaitingApproval" and self.seconds - since > SETTLE_SECONDS:
                 return False
             has_timeout = progress.waiting_since is not None
-            if has_timeout or position != (progress.step, progress.share, progress.stage):
-                position, since = (progress.step, progress.share, progress.stage), self.seconds
+            if has_timeout or position != (progress.step, self.samples[-1].shares, progress.stage):
+                position, since = (
+                    (progress.step, self.samples[-1].shares, progress.stage),
+                    self.seconds,
+                )
         return False
 
     def _find_remedy(self):
@@ -142,10 +144,7 @@ class Run:
 
     def _record(self):
         progress, team = self.progress, self.team
-        handover = progress and progress.size and progress.size.handover
-        until = handover and getattr(handover, "capped_until", None)
-        is_capped = bool(until) and self.cluster.api.now() < until
-        self.moments.append(Moment(self.bounds, team.plan, progress, is_capped))
+        self.moments.append(Moment(self.bounds, team.plan, progress))
         writes, self._writes = (
             len(self.cluster.api.writes) - self._writes,
             len(self.cluster.api.writes),

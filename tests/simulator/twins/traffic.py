@@ -27,6 +27,7 @@ class Sample(NamedTuple):
     """The size that the largest of those Deployments asks for."""
     created: int
     """The pods of all versions, apart from those that terminate."""
+    is_slow: bool
     is_ready: bool
     is_quota_full: bool
     is_room_full: bool
@@ -78,6 +79,7 @@ class Traffic:
             ready=sum(ready[ref] for ref in serving),
             largest=max(map(pods.count_replicas, serving), default=0),
             created=pods.count_created() - len(pods.terminating),
+            is_slow=any(SLOW in versions[ref] for ref in serving),
             is_ready=conditions.get_status(self._team.stored["status"], "Ready") == "True",
             is_quota_full=pods.is_quota_full,
             is_room_full=any(item.lacks and item.deployment in serving for item in every)

@@ -129,12 +129,14 @@ class TestNeed:
         assert decide(*pools, stored=SIX, **fields).size.needed == 6
         assert decide(*pools, stored=SIX, can_scale=False, **fields).size.needed == 3
 
-    def test_a_lowered_minimum_applies_although_the_autoscaler_still_reports_the_old_one(self):
+    @pytest.mark.parametrize(("pods", "needed"), [(1, 2), (3, 6)], ids=["idle", "busy"])
+    def test_a_lowered_minimum_frees_the_pods_and_then_shows_the_load(self, pods, needed):
         fields = {"weight": 50, "served": 50}
         before = decide(running(6, minimum=6, floor=6), running(3, floor=3), **fields)
-        lowered = decide(running(6, minimum=2), running(3), stored=before.size, **fields)
-        again = decide(running(6, minimum=2), running(3), stored=lowered.size, seconds=5, **fields)
-        assert summarize(again) == Asked(share=50, stable=2, canary=1)
+        lowered = decide(running(6), running(3), stored=before.size, **fields)
+        assert (summarize(lowered), lowered.size.needed) == (Asked(share=50, stable=1, canary=1), 6)
+        later = decide(running(pods), running(pods), stored=lowered.size, seconds=60, **fields)
+        assert later.size.needed == needed
 
     def test_a_slow_canary_does_not_delay_its_own_rollback(self):
         stored = Size(11, measured=4, wanted=6)

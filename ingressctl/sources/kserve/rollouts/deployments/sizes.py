@@ -90,7 +90,7 @@ def apply(scope: ServiceScope, progress: Progress, sizing: Sizing) -> None:
     if canary := None if progress.is_idle else _find_canary(scope, progress.canary):
         own = max(count_part(minimum, progress.weight), canary.predictor.minReplicas or 0, 1)
         scale = sizing.canary or Scale(own)
-        if _is_canary_fixed(scope, sizing.share):
+        if progress.stage == "RolledBack" or _is_canary_fixed(scope, sizing.share):
             scale = Scale(max(scale.pods, 1), is_capped=True) if scale != STOPPED else scale
         scope.draft.canary_scales = {progress.canary: _add_maximum(scale, maximum)}
 

@@ -178,6 +178,8 @@ def build_patches(
         )
         if item.name == progress.canary:
             upkeep = replace(upkeep, scales=_list_scales(scope, item, progress, sizing))
+            if _is_unstarted(item.latest, progress):
+                upkeep = replace(upkeep, unstarted=item.latest.name)
             if sizing.leaving_share and is_short:  # the new canary would take the freed room
                 upkeep = replace(upkeep, used={*upkeep.used} - {item.latest.name})
         elif item.has_new_model:
@@ -189,6 +191,11 @@ def build_patches(
         yield from revision_upkeep.build_patches(scope, item.name, upkeep)
         if item.stable.has_ready_pod and scope.reader.snapshot.is_live:
             yield from frozen_routes.lower_shares(scope, item.routing, item.stable.name)
+
+
+def _is_unstarted(revision: Revision, progress: Progress) -> bool:
+    has_served = revision.has_ready_pod or revision.has_started(progress) or progress.is_complete
+    return revision.has_failed and not has_served
 
 
 def _list_used(versions: Versions, progress: Progress) -> set[str]:

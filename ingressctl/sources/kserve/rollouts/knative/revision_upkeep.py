@@ -15,6 +15,7 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from contextlib import suppress
+from enum import Enum, auto
 
 from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.knative import autoscaler_config, keys, revision_overrides
@@ -48,6 +49,8 @@ class Upkeep(Value, frozen=True):
     """The revisions that the garbage collector must not delete."""
     used: Collection[str] = ()
     """The revisions that have traffic or are meant to get some. They are never parked."""
+    unstarted: str = ""
+    """A canary that Knative has given up on before it had a ready pod."""
     needs_room: bool = False
     """Whether to park the unused revisions that still have pods."""
     keeps_parked: bool = False
@@ -104,53 +107,93 @@ def is_parked(scope: ServiceScope, name: str) -> bool:
     return bool(name) and revision_overrides.is_parked(_get_autoscaler(scope, name))
 
 
+class _Action(Enum):
+    """What becomes of a revision's overrides."""
+
+    PARK = auto()
+    DRAIN = auto()
+    SIZE = auto()
+    """It gets its entry of `Upkeep.scales`, or else its own size."""
+    KEEP = auto()
+
+
+def _select_action(
+    scope: ServiceScope, revision: Raw, scaled: Raw, pods: list[Raw], upkeep: Upkeep
+) -> _Action:
+    name, is_unused = ref_of(revision).name, _is_unused(revision, upkeep)
+    if upkeep.scales.get(name) == STOPPED:
+        return _Action.PARK
+    if revision_overrides.is_parked(scaled):
+        return _Action.PARK if is_unused and upkeep.keeps_parked else _Action.SIZE
+    if is_unused and upkeep.needs_room and (pods or _count_replicas(scope, name)):
+        return _Action.DRAIN if _is_measured(scope, revision, pods) else _Action.PARK
+    if name in upkeep.scales:
+        return _Action.SIZE
+    # Its own minimum would apply again, until Knative has noticed that no Route names it.
+    is_leaving = is_unused and bool(upkeep.used) and _is_reachable(revision)
+    is_kept = upkeep.keeps_all_sizes or name in upkeep.unchanged or is_leaving
+    return _Action.KEEP if is_kept else _Action.SIZE
+
+
 def _patch_revision(
-    scope: ServiceScope, revision: Raw, pods: list[Raw], upkeep: Upkeep
+    scope: ServiceScope, revision: Raw, all_pods: list[Raw], upkeep: Upkeep
 ) -> Iterator[Patch]:
     """Yield the patches of one Revision, its PodAutoscaler and its Deployment."""
     name = ref_of(revision).name
-    scaled = _select_scaled_object(scope, revision, pods)
-    has_pods = any(labels_of(pod).get(keys.REVISION) == name for pod in pods)
-    wants_pods = has_pods or _count_replicas(scope, name) > 0
-    was_parked = revision_overrides.is_parked(scaled)
-    may_park = upkeep.keeps_parked if was_parked else (upkeep.needs_room and wants_pods)
-    scale, is_surplus = upkeep.scales.get(name), may_park and _is_unused(revision, upkeep)
-    must_drain = is_surplus and not was_parked and _is_measured(scope, revision, pods)
-    must_park = scale == STOPPED or (is_surplus and not must_drain)
-    if must_park:
-        overrides: dict[str, str | None] = {CLASS: PARKED}
-    elif must_drain:
-        overrides = {**_build_scale(scope, scaled, Scale(0, maximum=1)), **_build_drain(scaled)}
-    else:
-        overrides = _build_scale(scope, scaled, scale)
+    scaled = _select_scaled_object(scope, revision, all_pods)
+    pods = [pod for pod in all_pods if labels_of(pod).get(keys.REVISION) == name]
+    action, scale = _select_action(scope, revision, scaled, pods, upkeep), upkeep.scales.get(name)
+    is_released = revision_overrides.is_parked(scaled) and action is not _Action.PARK
     is_wanted = name in upkeep.used or revision_overrides.needs_first_pod(scaled)
-    if was_parked and is_wanted and not (must_park or has_pods):
+    if is_released and is_wanted and not pods:
         yield _scale(scope, name, 1)  # first, because only the class shows that this is needed
 
-    changes = {
-        ref_of(revision): revision_overrides.diff_protection(
-            revision, is_needed=name in upkeep.protected
-        )
-    }
-    # Its own minimum would apply again, until Knative has noticed that no Route names it.
-    is_leaving = bool(upkeep.used) and _is_unused(revision, upkeep) and _is_reachable(revision)
-    is_unchanged = upkeep.keeps_all_sizes or name in upkeep.unchanged or is_leaving
-    is_kept = name not in upkeep.scales and is_unchanged
-    if scaled and (was_parked or must_park or must_drain or not is_kept):
+    overrides = _build_overrides(scope, scaled, action, scale)
+    patches = list(_annotate(scope, revision, scaled, overrides, name in upkeep.protected))
+    yield from patches
+
+    replicas = _count_replicas(scope, name)
+    if action is _Action.PARK:
+        # Until the PodAutoscaler has its new class, Knative would scale the Deployment up again.
+        if (pods or replicas) and is_parked(scope, name):
+            yield _scale(scope, name, 0)
+    elif scale and name == upkeep.unstarted and replicas > max(scale.pods, 1) and not patches:
+        yield _scale(scope, name, max(scale.pods, 1))  # Knative no longer applies its minimum
+
+
+def _build_overrides(
+    scope: ServiceScope, scaled: Raw, action: _Action, scale: Scale | None
+) -> dict[str, str | None] | None:
+    """Return the annotations that replace the user's, or None to keep the current ones."""
+    if action is _Action.PARK:
+        return {CLASS: PARKED}
+    if action is _Action.DRAIN:
+        own = Annotations(annotations_of(revision_overrides.restore(scaled)))
+        hurry = {own.get_key("window"): _SHORTEST_WINDOW, own.get_key("scale-down-delay"): "0s"}
+        return {**_build_scale(scope, scaled, Scale(0, maximum=1)), **hurry}
+    return None if action is _Action.KEEP else _build_scale(scope, scaled, scale)
+
+
+def _annotate(
+    scope: ServiceScope,
+    revision: Raw,
+    scaled: Raw,
+    overrides: Mapping[str, str | None] | None,
+    is_protected: bool,
+) -> Iterator[Patch]:
+    protection = revision_overrides.diff_protection(revision, is_needed=is_protected)
+    changes = {ref_of(revision): protection}
+    if scaled and overrides is not None:
         scaling = revision_overrides.diff_overrides(scaled, overrides)
         changes.setdefault(ref_of(scaled), {}).update(scaling)
-    if autoscaler := _get_autoscaler(scope, name):
-        is_sized = ref_of(scaled) == ref_of(autoscaler) and bool(
-            overrides or (is_kept and ORIGINALS in annotations_of(scaled))
-        )
+    if autoscaler := _get_autoscaler(scope, ref_of(revision).name):
+        has_overrides = ORIGINALS in annotations_of(scaled) if overrides is None else overrides
+        is_sized = ref_of(scaled) == ref_of(autoscaler) and bool(has_overrides)
         marks = revision_overrides.diff_sized_mark(autoscaler, is_needed=is_sized)
         changes.setdefault(ref_of(autoscaler), {}).update(marks)
     for ref, changed in changes.items():
         if changed:
             yield Patch(ref, {"metadata": {"annotations": changed}})
-    # Until the PodAutoscaler has its new class, Knative would scale the Deployment up again.
-    if must_park and wants_pods and is_parked(scope, name):
-        yield _scale(scope, name, 0)
 
 
 def _is_unused(revision: Raw, upkeep: Upkeep) -> bool:
@@ -167,17 +210,11 @@ def _is_reachable(revision: Raw) -> bool:
 
 def _is_measured(scope: ServiceScope, revision: Raw, pods: list[Raw]) -> bool:
     """Return whether Knative's autoscaler still wants pods for a revision, and may stop to."""
-    config, name = load_config(scope), ref_of(revision).name
+    config = load_config(scope)
     own = Annotations(annotations_of(revision_overrides.restore(revision)))
     if not config.enable_scale_to_zero or (own.get("class") or config.pod_autoscaler_class) != KPA:
         return False
-    health = pod_health.observe(pod for pod in pods if labels_of(pod).get(keys.REVISION) == name)
-    return bool(health.ready) and count_desired(revision) > 0
-
-
-def _build_drain(scaled: Raw) -> dict[str, str | None]:
-    own = Annotations(annotations_of(revision_overrides.restore(scaled)))
-    return {own.get_key("window"): _SHORTEST_WINDOW, own.get_key("scale-down-delay"): "0s"}
+    return bool(pod_health.observe(pods).ready) and count_desired(revision) > 0
 
 
 def _count_replicas(scope: ServiceScope, revision: str) -> int:

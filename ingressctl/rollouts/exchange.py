@@ -103,7 +103,7 @@ def _has_room_again(split: Split, size: Size) -> bool:
     if split.canary.shortage:
         return False
     if exchange.keeps_pending:  # whether nodes have arrived
-        return split.stable.ready + split.canary.placed > size.needed + exchange.surge
+        return split.stable.ready + split.canary.ready > size.needed + exchange.surge
     if exchange.false_room is None:
         return False
     # A quota can show a freed pod before the pod's own deletion is seen.

@@ -13,6 +13,11 @@ def is_sized_by_kserve(run):
     return run.history.setup == "beside-Standard"
 
 
+def has_slower_model(run, twin, tick):
+    """The twin may never get a slower model to start, and then needs fewer pods."""
+    return run.samples[tick].is_slow and not twin.samples[tick].is_slow
+
+
 def count_lack(run, tick):
     """Return how many more pods than its twin the service may lack for its load."""
     load = run.samples[tick].load

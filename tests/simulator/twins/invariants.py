@@ -52,9 +52,9 @@ def compare(planned, twin):
                 raise _build_error(invariant, problem, planned, twin, tick)
     last = len(planned.samples) - 1
     extra = planned.samples[last].created - twin.samples[last].created
-    # A twin that never gets its slow model to start needs fewer pods.
-    is_slower = planned.samples[last].is_slow and not twin.samples[last].is_slow
-    if extra > excuses.count_final_pods(planned) and not is_slower:
+    if extra > excuses.count_final_pods(planned) and not excuses.has_slower_model(
+        planned, twin, last
+    ):
         problem = f"{extra} more pods are left"
         raise _build_error("it ends with no more pods", problem, planned, twin, last)
 
@@ -65,7 +65,7 @@ def _list_recent(twin, tick, ticks=LAG_TICKS):
 
 def _find_lack(planned, twin, tick):
     lack = planned.samples[tick].lack
-    if not lack:
+    if not lack or excuses.has_slower_model(planned, twin, tick):
         return ""
     more = lack - max(sample.lack for sample in _list_recent(twin, tick))
     return f"{more:.1f} more pods are missing" if more > excuses.count_lack(planned, tick) else ""

@@ -18,6 +18,13 @@ def has_slower_model(run, twin, tick):
     return run.samples[tick].is_slow and not twin.samples[tick].is_slow
 
 
+def count_head_start(twin, tick):
+    """The twin's update may happen to have started the pods that a later load needs."""
+    ticks = twin.history.load_seconds // TICK_SECONDS
+    recent = twin.samples[max(tick - ticks, 0) : tick + 1]
+    return ticks if any(sample.created > sample.largest for sample in recent) else 0
+
+
 def count_lack(run, tick):
     """Return how many more pods than its twin the service may lack for its load."""
     load = run.samples[tick].load

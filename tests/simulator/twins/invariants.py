@@ -67,7 +67,8 @@ def _find_lack(planned, twin, tick):
     lack = planned.samples[tick].lack
     if not lack or excuses.has_slower_model(planned, twin, tick):
         return ""
-    more = lack - max(sample.lack for sample in _list_recent(twin, tick))
+    ticks = LAG_TICKS + excuses.count_head_start(twin, tick)
+    more = lack - max(sample.lack for sample in _list_recent(twin, tick, ticks))
     return f"{more:.1f} more pods are missing" if more > excuses.count_lack(planned, tick) else ""
 
 

@@ -2,6 +2,6 @@
 
 from ingressctl import _deprecated
 
-__version__ = "0.11.0"
+__version__ = "0.12.0"
 
 _deprecated.install()

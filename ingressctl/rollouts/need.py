@@ -25,7 +25,7 @@ def measure(split: Split, size: Size, now: datetime, *, is_resting: bool) -> Siz
     needed = max(size.needed, measured, _read_canary(split, size, is_resting=is_resting))
     if is_resting and stable.desired > stable.floor and split.served < FULL_PERCENT:
         measured = _count_most(stable, FULL_PERCENT - split.served)
-    if split.is_returning:  # a slow canary must not delay its own rollback
+    if not split.is_open:  # a slow canary must not delay its own rollback
         needed = measured
     if is_resting or not split.can_scale:
         needed = min((needed, *_list_upper_limits(split, size, now)))
@@ -44,7 +44,8 @@ def count_stable_need(split: Split, size: Size) -> int:
 def _read_stable(split: Split, size: Size, *, is_resting: bool) -> int:
     """Up to the need, its size may be the rollout's minimum, or left from a larger share."""
     stable = split.stable
-    if stable.desired <= max(stable.minimum, size.needed):
+    expected = size.needed if size.exchange_at or is_resting else size.measured
+    if stable.desired <= max(stable.minimum, expected):
         return 0
     if stable.desired <= stable.floor:
         return stable.desired

@@ -102,7 +102,7 @@ def _observe(split: Split, size: Size, now: datetime) -> Size:
         wanted=min(wanted, exchange.count_carriers(split, size)) if split.has_no_spare else wanted,
         missing=max(size.needed - split.stable.ready, 0),
         settled_share=split.served if split.settled is None else split.settled,
-        basis=Basis(split.weight, split.served, split.stable.minimum),
+        basis=Basis(split.weight, split.served, split.stable.minimum, split.is_open),
     )
     if size.needed == 1 or not (split.is_open or split.served):
         return size
@@ -120,7 +120,8 @@ def _restart_clocks(split: Split, size: Size, now: datetime) -> Size:
         size = replace(size, handover=None)  # the next step need not wait to free that pod again
     if basis and split.stable.minimum < basis.minimum:
         size = replace(size, lowered_at=now)
-    has_moved = basis is None or (basis.weight, basis.served) != (split.weight, split.served)
+    position = (split.weight, split.served, split.is_open)
+    has_moved = basis is None or (basis.weight, basis.served, basis.is_open) != position
     if has_moved or size.release_at is None:
         return replace(size, release_at=now + (LONG_WAIT if split.served else split.window))
     if split.served and size.unschedulable_since and not size.exchange_at:

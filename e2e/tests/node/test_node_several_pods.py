@@ -1,10 +1,10 @@
-"""A rollout of several pods on a real node, with its scheduler, quota and controllers."""
+"""Rollouts with little room on a real node, with its scheduler, quota and controllers."""
 
 import pytest
 
 from e2e import charts, terminal
 from e2e.addons import manifests
-from e2e.node import several_pods
+from e2e.node import only_pod, several_pods
 from e2e.terminal import SCALE_TO_ZERO, Terminal
 
 
@@ -19,3 +19,8 @@ def installed(node):
 @pytest.mark.parametrize("mode", ["Knative", "Standard"])
 def test_a_canary_grows_as_the_stable_version_makes_room(installed, mode, limit):
     several_pods.Rollout(installed, mode, limit).check()
+
+
+@pytest.mark.parametrize("mode", ["Knative", "Standard"])
+def test_an_only_pod_is_replaced_with_no_spare_one(installed, mode):
+    only_pod.Updates(installed, mode).check()

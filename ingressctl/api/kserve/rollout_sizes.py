@@ -51,12 +51,13 @@ class Handover(msgspec.Struct, frozen=True, omit_defaults=True, rename="camel"):
     capped_until: Time | None = None
 
 
-class Basis(msgspec.Struct, frozen=True, omit_defaults=True):
+class Basis(msgspec.Struct, frozen=True, omit_defaults=True, rename="camel"):
     """The inputs of the last decision whose change restarts a clock."""
 
     weight: int = 0
     served: int = 0
     minimum: int = 0
+    is_open: bool = False
 
 
 class Edits(msgspec.Struct, frozen=True, omit_defaults=True):

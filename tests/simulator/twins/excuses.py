@@ -32,6 +32,8 @@ def count_lack(run, tick):
     rounding = 1.01 if load > 1 else 0.5
     # The owner's lower maximum may reach the serving pods before the twin's new revision is ready.
     above_maximum = max(load - run.moments[tick].bounds["maxReplicas"], 0)
+    if _was_load_hidden(run, tick):
+        return math.inf
     return rounding + above_maximum + count_below_minimum(run, tick)
 
 
@@ -86,6 +88,21 @@ def _is_short_by_consent(run, tick):
     return bool(progress and progress.size and progress.size.outage_since)
 
 
+def _was_load_hidden(run, tick):
+    """A rollback is sized by the stable version's autoscaler, whose minimum can hide a rise."""
+    progress = run.moments[tick].progress
+    if progress is None or progress.phase != "RolledBack":
+        return False
+    ticks = _count_recovery_seconds(run) // TICK_SECONDS
+    earlier = (moment.progress for moment in run.moments[max(tick - ticks, 0) : tick])
+    sizes = (item.size for item in earlier if item and item.is_open and item.size)
+    return any(size.needed > max(size.measured, size.basis.minimum) for size in sizes if size.basis)
+
+
+def _count_recovery_seconds(run):
+    return 2 * WINDOW_SECONDS + run.history.stop_seconds + run.history.load_seconds
+
+
 def _is_recovering(run, tick):
     """A crash takes a pod, and an abort moves all traffic at once. New pods must then load.
 
@@ -105,6 +122,6 @@ def _has_idle_predictor(run, tick):
 
 def _has_happened(run, tick, *kinds):
     """Return whether such an event is recent enough that its pods may still be missing."""
-    seconds = 2 * WINDOW_SECONDS + run.history.stop_seconds + run.history.load_seconds
+    seconds = _count_recovery_seconds(run)
     ages = (tick * TICK_SECONDS - event.seconds for event in run.log if event.kind in kinds)
     return any(-TICK_SECONDS <= age <= seconds for age in ages)

@@ -123,6 +123,9 @@ def add_size(
         return state.block(result.wait)
     if result.wait and (state.wait is None or state.wait.reason == Reason.GATEWAY):
         return replace(state, wait=result.wait)
+    has_started = result.size and result.size.ready
+    if result.wait and state.wait and state.wait.reason == Reason.STARTING and has_started:
+        return replace(state, wait=Wait(Reason.STARTING, result.wait.subject))  # it has the cause
     return state
 
 

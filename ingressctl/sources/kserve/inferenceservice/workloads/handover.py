@@ -14,6 +14,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 from datetime import datetime
 
+from ingressctl.api.kserve import rollouts
 from ingressctl.api.kserve.inferenceservices import Canary, Component
 from ingressctl.api.kserve.rollouts import PLAN_ANNOTATION
 from ingressctl.api.records import replace
@@ -260,20 +261,29 @@ def _can_take_over(scope: ServiceScope, result: ComponentsResult, now: datetime)
 def _has_enough_pods(scope: ServiceScope, result: ComponentsResult, now: datetime) -> bool:
     """Return whether the predictor can take the removed canaries' traffic.
 
-    It needs three quarters of its pods, or one after the timeout, unless a plan promises more.
-    There is no wait for a predictor that is stopped or scaled to zero.
+    It needs three quarters of its pods, or one after the timeout. Under a plan it needs all, or
+    three quarters after the timeout. There is no wait for one that is stopped or scaled to zero.
     """
     name = scope.service.object_name("predictor")
-    is_stopped = scope.build_ref(DEPLOYMENT, name) in result.stopped
-    is_at_zero = scaling.get_min_replicas(scope.get_deployment(name)) == 0
-    is_restarting = scope.draft.stable_scale is not None and scope.draft.stable_scale.pods > 0
-    if is_stopped or (is_at_zero and not is_restarting):
+    if scope.build_ref(DEPLOYMENT, name) in result.stopped or _stays_at_zero(scope, result):
         return True
-
-    usual = _compute_min_available(_get_target_replicas(scope, result))
-    has_plan = PLAN_ANNOTATION in scope.service.annotations
-    needed = 1 if not has_plan and used_backends.has_timed_out(scope, now) else usual
+    target, is_late = _get_target_replicas(scope, result), used_backends.has_timed_out(scope, now)
+    if PLAN_ANNOTATION in scope.service.annotations:
+        needed = _compute_min_available(target) if is_late else target
+    else:
+        needed = 1 if is_late else _compute_min_available(target)
     return _count_updated_pods(scope, result, now) >= needed
+
+
+def _stays_at_zero(scope: ServiceScope, result: ComponentsResult) -> bool:
+    """A predictor that a rollout has stopped is about to start again, unless it stays stopped."""
+    name = scope.service.object_name("predictor")
+    if scaling.get_min_replicas(scope.get_deployment(name)) != 0:
+        return False
+    if not rollouts.has_plan_or_state(scope.service.raw):
+        return True
+    desired = (child.body for child in result.children if child.ref.name == name)
+    return any(scaling.get_min_replicas(obj) == 0 for obj in desired)
 
 
 def _compute_min_available(pods: int) -> int:

@@ -13,8 +13,8 @@ The first row that applies gives the state:
 
 A rollout *rests* once no traffic has moved for `LONG_WAIT`, or for one autoscaler window if one
 version has all of it. Each version that waits for no pod then has at most the owner's minimum, and
-the need follows the autoscalers down. A lowered `minReplicas` may have hidden the load, so it causes
-a rest of one window, at whose end the need is measured again.
+the need follows the autoscalers down. A higher `minReplicas` may have hidden the load. So one
+window after it is lowered, a short rest begins, at whose end the need is measured again.
 """
 
 from __future__ import annotations
@@ -119,7 +119,9 @@ def _restart_clocks(split: Split, size: Size, now: datetime) -> Size:
     if basis and basis.weight != split.weight and is_retaken:
         size = replace(size, handover=None)  # the next step need not wait to free that pod again
     if basis and split.stable.minimum < basis.minimum:
-        size = replace(size, lowered_at=now)
+        # The same edit can return traffic to the stable version, which must measure it first.
+        measured = max(size.measured, basis.minimum)
+        size = replace(size, measured=measured, lowered_at=now + split.window)
     position = (split.weight, split.served, split.is_open)
     has_moved = basis is None or (basis.weight, basis.served, basis.is_open) != position
     if has_moved or size.release_at is None:
@@ -176,7 +178,7 @@ def _advance(split: Split, result: Sizing, now: datetime) -> Sizing:
     """Complete the sizes of a step with its rest, and with what it waits for."""
     canary, size = split.canary, result.size
     assert size is not None
-    is_resting = _is_resting(size, now) or size.lowered_at is not None
+    is_resting = _is_resting(size, now) or bool(size.lowered_at and now >= size.lowered_at)
     if is_resting and not (split.served and exchange.is_forbidden(split, size)):
         result = replace(result, stable=_lower(result.stable, split.stable.minimum))
     can_follow_load = not (canary.is_fixed or canary.shortage)
@@ -296,6 +298,7 @@ def _complete(split: Split, result: Sizing, now: datetime) -> Sizing:
         result.due,
         size.release_at,
         handover and handover.capped_until,
+        size.lowered_at,
         size.lowered_at and size.lowered_at + split.window,
         *(start + LONG_WAIT for start in waits if start),
     )

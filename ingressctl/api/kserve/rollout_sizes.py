@@ -97,7 +97,7 @@ class Size(msgspec.Struct, frozen=True, omit_defaults=True, rename="camel"):
     """When the versions return to their autoscalers, unless traffic moves before that."""
     basis: Basis | None = None
     lowered_at: Time | None = None
-    """When the owner lowered the minimum, until the autoscalers have shown the load below it."""
+    """When a lowered minimum applies, until the autoscalers have shown the load below it."""
     outage_since: Time | None = None
     """With `maxSurge: 0`, since when the service has been down, or one pod short."""
 

@@ -55,7 +55,9 @@ def count_remembered_ticks(run, tick):
 
 def count_surplus(run, tick):
     """Return how many pods the service may have above twice its twin's."""
-    return int(_has_idle_predictor(run, tick))
+    # A Standard-mode canary that gets another model has a rolling update of its own.
+    has_update = any(event.kind == "replacement" for event in run.log)
+    return int(has_update or _has_idle_predictor(run, tick))
 
 
 def count_final_pods(run):

@@ -133,9 +133,9 @@ class TestNeed:
     def test_a_lowered_minimum_frees_the_pods_and_then_shows_the_load(self, pods, needed):
         fields = {"weight": 50, "served": 50}
         before = decide(running(6, minimum=6, floor=6), running(3, floor=3), **fields)
-        lowered = decide(running(6), running(3), stored=before.size, **fields)
+        lowered = rest(running(6), running(3), stored=before.size, seconds=60, **fields)
         assert (summarize(lowered), lowered.size.needed) == (Asked(share=50, stable=1, canary=1), 6)
-        later = decide(running(pods), running(pods), stored=lowered.size, seconds=60, **fields)
+        later = decide(running(pods), running(pods), stored=lowered.size, seconds=120, **fields)
         assert later.size.needed == needed
 
     def test_a_slow_canary_does_not_delay_its_own_rollback(self):

@@ -101,6 +101,8 @@ def _explain(
     shortage = pod_health.find_shortage(health, refusal)
     if has_started:
         return Wait(Reason.UNAVAILABLE, f"{subject}: {shortage}" if shortage else subject)
+    if shortage and workload_progress.count_pods({"status": status}):  # an earlier model's pod
+        return Wait(Reason.CAPACITY, f"{subject}: {shortage}")
     if shortage:
         return Wait(Reason.CAPACITY, f"{subject}: {pod_pools.explain_first_pod(scope, shortage)}")
     return Wait(Reason.STARTING, subject)

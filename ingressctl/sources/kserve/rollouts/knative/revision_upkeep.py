@@ -129,8 +129,10 @@ def _select_action(
         return _Action.DRAIN if _is_measured(scope, revision, pods) else _Action.PARK
     if name in upkeep.scales:
         return _Action.SIZE
-    # Its own minimum would apply again, until Knative has noticed that no Route names it.
-    is_leaving = is_unused and bool(upkeep.used) and _is_reachable(revision)
+    # A retired revision would grow again: to its own minimum until Knative has noticed that no
+    # Route names it, and to its last load until its autoscaler has seen it idle.
+    is_retired = is_unused and bool(upkeep.used) and ORIGINALS in annotations_of(scaled)
+    is_leaving = is_retired and (_is_reachable(revision) or _is_measured(scope, revision, pods))
     is_kept = upkeep.keeps_all_sizes or name in upkeep.unchanged or is_leaving
     return _Action.KEEP if is_kept else _Action.SIZE
 

@@ -6,16 +6,14 @@ import pytest
 
 from ingressctl.api.kserve.inferenceservices import TAG_ANNOTATION
 from ingressctl.api.kserve.rollout_waits import STABLE_DOWN
-from ingressctl.api.refs import Ref
 from ingressctl.cluster.images.resolver import DigestResolver
-from ingressctl.core.kinds import KNATIVE_REVISION
 from ingressctl.core.results.digests import DigestResult
 from tests import tiers
 from tests.simulator import failures
 from tests.simulator.comparisons import WRONG
 from tests.simulator.failures import CASES, KNATIVE_SETUPS, SETUPS, History, pause_at
 from tests.simulator.installations import build_knative_config
-from tests.simulator.manifests import KSERVE_LABEL, SERVICE
+from tests.simulator.manifests import KSERVE_LABEL
 from tests.simulator.pods import NEVER
 
 in_each_setup = pytest.mark.parametrize("setup", tiers.sample(SETUPS[::-1]))
@@ -188,15 +186,13 @@ def test_room_for_two_models_is_enough(team, limit, has_tags):
 
 @in_knative_mode
 def test_with_room_for_one_model_the_status_names_a_way_out(team):
-    stable = Ref(*KNATIVE_REVISION, SERVICE.namespace, "m-predictor-00001")
     team.cluster.pods.limit(nodes=1)
     team.propose()
     team.cluster.run(60)
     assert (team.reached, team.progress.wait) == ({"v1"}, "Capacity")
-    assert f"skip: REASON to the plan and delete Revision {stable.name}" in team.progress.message
-    team.plan["skip"] = "INC-1"
+    assert "set maxSurge: 0 in the plan" in team.progress.message
+    team.plan["maxSurge"] = 0
     team.commit()
-    team.cluster.api.remove(stable)
     team.reach("Succeeded")
     assert team.reached == {"v2"}
 

@@ -46,6 +46,19 @@ def expect_only(team, version):
     assert list_outage_events(team)[-1:] in ([], ["Ended"])
 
 
+@in_each_setup
+def test_the_only_pod_has_all_traffic_at_every_step(team):
+    team.plan["steps"] = [{"weight": 10, "pause": "1m"}, {"weight": 50, "pause": "1m"}]
+    team.plan["steps"].append({"weight": 100})
+    team.propose()
+    team.run_until(lambda: team.shares["v2"] == 100, "the canary gets no traffic")
+    for _ in range(30):
+        assert (team.shares, list_running(team)) == ({"v2": 100}, ["v2"])
+        team.cluster.run(5)
+    team.reach("Succeeded")
+    expect_only(team, "v2")
+
+
 MOMENTS = {
     "loading": lambda team: any(pods.is_loading for pods in team.cluster.pods.list_all("v2")),
     "stopping": lambda team: team.cluster.pods.terminating,

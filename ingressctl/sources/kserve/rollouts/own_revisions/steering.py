@@ -167,7 +167,9 @@ def _is_latest_harmless(component: Component) -> bool:
 
 
 def _is_checked_with_all_traffic(plan: Plan, progress: Progress) -> bool:
-    return progress.weight == FULL_PERCENT and bool(plan.gates or plan.steps[-1].pause)
+    """A canary that has the service's only pod has all traffic from its first step on."""
+    has_checks = progress.step < progress.steps or plan.gates or plan.steps[-1].pause
+    return progress.weight == FULL_PERCENT and bool(has_checks)
 
 
 def _give_all(canary: Component) -> list[Target]:

@@ -177,7 +177,10 @@ def _select_traffic(
     """Promote an accepted model together with its followers, once all of them can serve."""
     are_ready = _find_late(scope, progress, followers) is None
     stable = revision_state.read(scope, restored_revisions.get_stable(scope, canary.name))
-    is_due = progress.is_next_stable or (stable.is_lost and progress.is_complete)
+    # A lost revision is replaced once that decision is stored, or a stale read could undo an abort.
+    stored = rollouts.read_progress(scope.service.raw) or progress
+    is_replaced = stable.is_lost and progress.is_complete and stored.is_complete
+    is_due = progress.is_next_stable or is_replaced
     if is_due and are_ready and not sizing.wait and canary.latest.is_available:
         stable = canary.latest
     is_released = are_ready and stable.name in ("", canary.latest.name)

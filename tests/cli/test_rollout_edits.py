@@ -103,7 +103,9 @@ def test_a_rollback_is_reported_with_the_edits_that_it_affects(preview):
     stored = list(team.cluster.api.objects.values())
     assert list_codes(run_on(team, "check")) == "IC7211"
     team.fields["minReplicas"] = 2
-    assert "change of minReplicas reaches only" in preview(stored, [team.build()])
+    assert "reaches only" not in preview(stored, [team.build()])
+    team.fields["scaleTarget"] = 2
+    assert "change of scaleTarget reaches only" in preview(stored, [team.build()])
     plan, team.plan = team.plan, {}
     assert list_codes(preview(stored, [team.build()])) == "IC7210"
     team.plan, team.predictor = plan, "v1"

@@ -200,7 +200,7 @@ def test_a_rejected_model_can_be_retried_or_accepted(tmp_path, fields, expected)
     annotations = manifest["metadata"]["annotations"]
     plan = yaml.safe_load(annotations[rollouts.PLAN_ANNOTATION])
     annotations[rollouts.PLAN_ANNOTATION] = json.dumps(plan | fields)
-    manifest["spec"]["predictor"]["minReplicas"] = 3
+    manifest["spec"]["predictor"]["scaleTarget"] = 3
     text = preview(tmp_path, objects, manifest)
     assert (expected in text, "IC7214" in text) == (True, not fields), text
 

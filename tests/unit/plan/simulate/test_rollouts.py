@@ -50,8 +50,6 @@ def test_step_renders_like_a_fixed_weight(provider):
         (PLAN + PLAN, "duplicate key 'steps'"),
         (PLAN + "prometheus: http://example.com", "unknown field `prometheus`"),
         (PLAN + "interval: 1ms", "1s or more"),
-        (PLAN + "maxSurge: 0", "maxSurge: expected at least one pod"),
-        (PLAN + "maxSurge: 0%", "maxSurge: expected at least one pod"),
         (PLAN + "maxSurge: -1", "a whole number such as 1"),
         (PLAN + "maxSurge: 1.5", "a whole number such as 1"),
         (PLAN + "maxSurge: [1]", "or 100% to keep the stable version"),

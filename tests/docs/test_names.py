@@ -29,6 +29,7 @@ FOREIGN_FLAGS = {
     "--model_id",
     "--model_name",
     "--namespace-mappings",
+    "--no-hooks",
     "--status-include-resources",
     "--predictor_host",
     "--reuse-values",

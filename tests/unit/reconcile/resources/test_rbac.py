@@ -227,4 +227,5 @@ def test_configuration_is_watched_in_its_two_namespaces_only() -> None:
 def test_watch_permissions_match_the_kinds_watched() -> None:
     features = rbac.select_features(providers=["gateway_api", "envoy"], write=BOTH, knative=True)
     watched = {item.identity for item, _ in rbac.list_watched(ROLES, features)}
-    assert watched == with_verb("watch", rbac.filter_roles(ROLES, features))
+    allowed = with_verb("watch", rbac.filter_roles(ROLES, features))
+    assert watched == {*allowed, kinds.QUOTAS.identity}

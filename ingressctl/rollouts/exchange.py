@@ -41,21 +41,22 @@ def is_forbidden(split: Split, size: Size) -> bool:
 def update(split: Split, size: Size, now: datetime) -> Size:
     """Start an exchange that is due, or end one whose cause has gone."""
     if not _is_possible(split, size):
-        return replace(_end(size), unschedulable_since=None)
+        return replace(end(size), unschedulable_since=None)
     size = _time_pending_pods(split, size, now)
     if split.is_returning:
         return size
     if exchange := _find_cause(split, size, now):
         started = size.exchange_at or now
         return replace(size, exchange_at=started, exchange=exchange, unschedulable_since=None)
-    return _end(size) if size.exchange_at and _has_room_again(split, size) else size
+    return end(size) if size.exchange_at and _has_room_again(split, size) else size
 
 
 def _is_possible(split: Split, size: Size) -> bool:
     return split.can_scale and not (split.is_atomic or is_forbidden(split, size))
 
 
-def _end(size: Size) -> Size:
+def end(size: Size) -> Size:
+    """Return the size without an exchange."""
     handover = size.handover if size.handover and size.handover.is_canary else None
     return replace(size, exchange_at=None, exchange=Exchange(), handover=handover)
 

@@ -25,6 +25,18 @@ _CONSENT = Wait(
 )
 
 
+def is_all_that_fits(split: Split, size: Size) -> bool:
+    """Return whether the service has one pod, and no room for more that its autoscaler wants.
+
+    That is usual after an outage, whose waiting requests all arrive at once. A larger need would
+    make the rollout wait for a second pod that cannot come.
+    """
+    stable = split.stable
+    has_begun = split.served or split.canary.placed or size.handover
+    is_alone = stable.minimum <= 1 and stable.placed == 1 and not has_begun
+    return split.has_no_spare and is_alone and bool(stable.shortage and stable.shortage.lacks_room)
+
+
 def stop_stable(size: Size, now: datetime) -> Size:
     """Give the stable version's pod to the canary."""
     handover = Handover(0, capped_until=now + STOP_TIME)
@@ -76,7 +88,9 @@ def _run_canary(split: Split, size: Size, now: datetime) -> Sizing:
     if due := _wait_for_room(size, split.stable.placed + split.retired, canary.ready, now):
         wait = Wait(Reason.DRAINING, "the earlier pod to stop and make room")
         return Sizing(0, size, STOPPED, STOPPED, wait, due)
-    scale = Scale(canary.minimum) if split.served else Scale(1, is_capped=True)
+    # Knative fails a revision that asks a full quota for more, and then freezes its Route.
+    may_grow = split.served and split.room != 0
+    scale = Scale(canary.minimum) if may_grow else Scale(max(canary.placed, 1), is_capped=True)
     return Sizing(split.weight, size, STOPPED, scale)
 
 

@@ -5,7 +5,7 @@ An autoscaler that wants 5 pods for 50% of the traffic shows that all of it take
 While traffic moves, the need only rises, because the rollout's own minima hide a falling load. It
 takes the lower figure, since every version with traffic keeps its autoscaler, which corrects that.
 In a rest both autoscalers are free, so the need takes the higher figure, in both directions.
-Lack of room never lowers it.
+Lack of room never lowers it, except where `last_pod` applies.
 """
 
 from __future__ import annotations

@@ -94,6 +94,8 @@ def _observe(split: Split, size: Size, now: datetime) -> Size:
         is_relearned = size.lowered_at is not None and now >= size.lowered_at + split.window
         size = replace(size, lowered_at=None) if is_relearned else size
         size = need.measure(split, size, now, is_resting=is_relearned or _is_resting(size, now))
+        if last_pod.is_all_that_fits(split, size):
+            size = replace(exchange.end(size), needed=1, measured=0, initial=1)
     canary_need = split.canary.limit(max(size.needed, split.canary.minimum))
     wanted = count_part(canary_need, max(split.weight, split.served))
     size = replace(

@@ -5,7 +5,12 @@ import pytest
 from ingressctl.api.kserve.rollout_plans import DEFAULT_OUTAGE_TIMEOUT
 from tests import tiers
 from tests.simulator import failures
-from tests.simulator.busy_services import SIZED_SETUPS, in_a_sample_of_setups, in_each_setup
+from tests.simulator.busy_services import (
+    SIZED_SETUPS,
+    add_load,
+    in_a_sample_of_setups,
+    in_each_setup,
+)
 from tests.simulator.comparisons import COMPARE, ROWS, WRONG
 from tests.simulator.failures import KNATIVE_SETUPS
 from tests.simulator.pods import NEVER
@@ -14,14 +19,19 @@ LOAD_SECONDS, STOP_SECONDS = 60, 30
 
 
 @pytest.fixture(params=tiers.sample(["quota", "nodes"]))
-def team(request, setup):
+def room(request):
+    return request.param
+
+
+@pytest.fixture
+def team(setup, room):
     def prepare(team):
         team.plan = {"maxSurge": 0, "compare": COMPARE, "steps": [{"weight": 100, "pause": "2m"}]}
         team.fields = {"maxReplicas": 1}
 
     with failures.start(setup, prepare=prepare) as team:
         pods = team.cluster.pods
-        pods.limit(**{request.param: 1})
+        pods.limit(**{room: 1})
         pods.stop_seconds, pods.default_start_seconds = STOP_SECONDS, LOAD_SECONDS
         team.load_seconds = lambda: LOAD_SECONDS
         yield team
@@ -57,6 +67,20 @@ def test_the_only_pod_has_all_traffic_at_every_step(team):
         team.cluster.run(5)
     team.reach("Succeeded")
     expect_only(team, "v2")
+
+
+@in_each_setup
+def test_an_only_pod_is_replaced_although_its_autoscaler_wants_more(team, room):
+    team.cluster.pods.limit()
+    plan = team.plan
+    load = add_load(team, pods=1)
+    team.plan = plan
+    team.cluster.pods.limit(**{room: 1})
+    load.change(3)
+    team.cluster.run(120)
+    team.propose()
+    team.reach("Succeeded")
+    assert list_running(team) == ["v2"]
 
 
 MOMENTS = {

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 
 from ingressctl.api.formats.mappings import get_mapping, get_text, list_items
-from ingressctl.api.kinds import KNATIVE_SERVICE
+from ingressctl.api.kinds import KNATIVE_SERVICE, VIRTUAL_SERVICE
 from ingressctl.api.kserve import rollout_legacy, rollout_pins, rollouts, route_pins
 from ingressctl.api.kserve.rollouts import Progress
 from ingressctl.api.refs import Raw, annotations_of
@@ -109,14 +109,16 @@ def _list_late_followers(obj: Raw) -> Iterator[str]:
 def has_outdated_copy(node: OwnerNode) -> bool:
     """Return whether pinned Knative Services are ready, but KServe has not copied their status.
 
-    It cannot while it is down, or while the namespace's quota is full.
+    It cannot while it is down, or while the namespace's quota is full. Under a quota that has
+    always been full, it has not even published a URL, and only its route shows that there is one.
     """
+    has_route = any(item.obj and item.ref.group_kind == VIRTUAL_SERVICE for item in node.children)
     services = [child for child in node.children if child.ref.group_kind == KNATIVE_SERVICE]
     pinned = [child.obj for child in services if child.obj and route_pins.get_stable(child.obj)]
     components = get_mapping(node.obj, "status", "components").values()
     copies = [list_items(component, "traffic") for component in components]
     return (
-        bool(get_text(node.obj, "status", "url"))
+        (has_route or bool(get_text(node.obj, "status", "url")))
         and all(child.state.status == "True" for child in services)
         and any(list_items(obj.get("status"), "traffic") not in copies for obj in pinned)
     )

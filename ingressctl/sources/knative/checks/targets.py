@@ -20,6 +20,7 @@ _FIX_MODEL = "put the model that should serve in the spec, and remove canaryTraf
 _FIX_PLANNED = (
     "revert the model; for other ways out, run ingressctl canary {name} status -n {namespace}"
 )
+_FIX_QUOTA = "raise that ResourceQuota, or lower the most pods that the Revision may ask for"
 _FIX_TEMPLATE = "fix the cause and apply the corrected template, which creates a new Revision"
 
 
@@ -73,6 +74,7 @@ def _check_route(route: Raw, subject: Ref, snapshot: Snapshot) -> Iterator[Findi
         if error is None or not error.is_failure:
             continue
         failure = _describe_failure(target, find)
+        remedy = _FIX_TEMPLATE if failure and not target.get("revisionName") else fix_target
         yield Finding.of(
             codes.TRAFFIC_TARGET_NOT_ROUTABLE,
             subject,
@@ -80,7 +82,7 @@ def _check_route(route: Raw, subject: Ref, snapshot: Snapshot) -> Iterator[Findi
             effect="the new traffic split is not applied" if is_served else "no traffic is served",
             reason=error.reason,
             problem=": ".join(filter(None, (str(error).removesuffix("."), failure))),
-            remedy=_FIX_TEMPLATE if failure and not target.get("revisionName") else fix_target,
+            remedy=_FIX_QUOTA if "exceeded quota" in failure else remedy,
         )
 
 

@@ -126,6 +126,24 @@ def test_the_revert_after_a_rollback_stops_no_pod(team):
     expect_only(team, team.propose())
 
 
+@pytest.mark.parametrize("setup", KNATIVE_SETUPS)
+def test_the_spec_that_serves_is_that_of_the_last_success(team):
+    expect_only(team, team.propose())
+    team.propose(WRONG)
+    team.reach("RolledBack")
+    expect_only(team, "v2")
+    before = team.cluster.pods.list_all()
+    team.predictor = "v2"
+    team.commit()
+    team.cluster.run(300)
+    assert team.cluster.pods.list_all() == before
+
+    team.predictor = "v1"
+    team.allowed.add("v1")
+    team.commit()
+    expect_only(team, "v1")
+
+
 @in_a_sample_of_setups
 def test_a_model_that_never_starts_is_given_up_without_a_ready_timeout(team):
     team.propose(seconds=NEVER)

@@ -46,10 +46,11 @@ def record(scope: ServiceScope, progress: Progress, sizing: Sizing) -> Edits | N
         _read_edits(scope, plan, progress.canary),
         hash_edit(scope, plan, progress.canary),
     )
-    # A progress that was complete already may not show the latest edit yet.
     stored = rollouts.read_progress(scope.service.raw)
     if progress.is_complete:
-        return edits if stored and stored.is_complete and stored.edits else Edits(latest, latest)
+        # One that was complete already may not show the latest edit yet, but the one that it tried.
+        serving = edits.tried if stored and stored.is_complete and stored.edits else latest
+        return Edits(serving, serving)
     is_stopped = sizing.size and sizing.size.is_stable_stopped and not sizing.leaving_share
     return replace(edits, tried=latest) if is_stopped else edits
 

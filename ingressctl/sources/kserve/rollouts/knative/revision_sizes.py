@@ -172,7 +172,7 @@ def build_patches(
             unchanged=_list_unchanged(item, progress),
             keeps_all_sizes=not is_settled,
             protected=_list_protected(item, progress),
-            used=_list_used(item, progress),
+            used=_list_used(scope, item, progress),
             needs_room=needs_room and is_settled,
             keeps_parked=not is_over,
         )
@@ -198,14 +198,22 @@ def _is_unstarted(revision: Revision, progress: Progress) -> bool:
     return revision.has_failed and not has_served
 
 
-def _list_used(versions: Versions, progress: Progress) -> set[str]:
-    """Return the revisions that have traffic or a tag, or that are about to get traffic."""
+def _list_used(scope: ServiceScope, versions: Versions, progress: Progress) -> set[str]:
+    """Return the revisions that have traffic or a tag, or that are about to get traffic.
+
+    A stopped revision that only the status still names must not start again.
+    """
     routing = versions.routing
     latest_ready = get_text(routing, "status", "latestReadyRevisionName")
     desired = (
         item for item in route_pins.list_targets(routing) if item.get("percent") or item.get("tag")
     )
-    served = (item for item in route_pins.list_targets(routing, "status") if item.get("percent"))
+    served = (
+        item
+        for item in route_pins.list_targets(routing, "status")
+        if item.get("percent")
+        and not revision_upkeep.is_parked(scope, item.get("revisionName", ""))
+    )
     used = {item.get("revisionName") or latest_ready for item in (*desired, *served)}
     used |= {versions.stable.name, progress.next_stable}
     if progress.phase != "RolledBack":

@@ -28,6 +28,7 @@ from ingressctl.api.kserve.rollout_sizes import STOPPED, Scale
 from ingressctl.api.refs import Raw, Ref, annotations_of, is_terminating, labels_of, ref_of
 from ingressctl.core.kinds import CONFIG_MAP, DEPLOYMENT, KNATIVE_REVISION, POD
 from ingressctl.core.results.outcome import Patch
+from ingressctl.core.status import conditions
 from ingressctl.core.values import Value
 from ingressctl.extensions.serving.resources import POD_AUTOSCALER
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
@@ -125,7 +126,7 @@ def _select_action(
         return _Action.PARK
     if revision_overrides.is_parked(scaled):
         return _Action.PARK if is_unused and upkeep.keeps_parked else _Action.SIZE
-    if is_unused and upkeep.needs_room and (pods or _count_replicas(scope, name)):
+    if is_unused and upkeep.needs_room and (pods or _count_replicas(scope, revision)):
         return _Action.DRAIN if _is_measured(scope, revision, pods) else _Action.PARK
     if name in upkeep.scales:
         return _Action.SIZE
@@ -154,7 +155,7 @@ def _patch_revision(
     patches = list(_annotate(scope, revision, scaled, overrides, name in upkeep.protected))
     yield from patches
 
-    replicas = _count_replicas(scope, name)
+    replicas = _count_replicas(scope, revision)
     if action is _Action.PARK:
         # Until the PodAutoscaler has its new class, Knative would scale the Deployment up again.
         if (pods or replicas) and is_parked(scope, name):
@@ -219,14 +220,15 @@ def _is_measured(scope: ServiceScope, revision: Raw, pods: list[Raw]) -> bool:
     return bool(pod_health.observe(pods).ready) and count_desired(revision) > 0
 
 
-def _count_replicas(scope: ServiceScope, revision: str) -> int:
-    """A Deployment whose pod was refused has none, but would take the next room."""
-    return int(
-        get_mapping(scope.reader.get(_build_deployment_ref(scope, revision)), "spec").get(
-            "replicas"
-        )
-        or 0
-    )
+def _count_replicas(scope: ServiceScope, revision: Raw) -> int:
+    """A Deployment whose pod was refused has none, but would take the next room.
+
+    Beside KServe, Deployments are not read, and only the Revision shows such a refusal.
+    """
+    if deployment := scope.reader.get(_build_deployment_ref(scope, ref_of(revision).name)):
+        return int(get_mapping(deployment, "spec").get("replicas") or 0)
+    ready = conditions.get_condition(get_mapping(revision, "status"), "Ready")
+    return count_desired(revision) if ready.get("reason") == "FailedCreate" else 0
 
 
 def _build_deployment_ref(scope: ServiceScope, revision: str) -> Ref:

@@ -17,7 +17,7 @@ from ingressctl.api.kserve.rollout_sizes import Edits
 from ingressctl.api.kserve.rollouts import Progress
 from ingressctl.api.records import replace
 from ingressctl.rollouts.pools import Sizing
-from ingressctl.sources.kserve.inferenceservice.podspec import predictor_pod
+from ingressctl.sources.kserve.inferenceservice.podspec import model_fields, predictor_pod
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
 from ingressctl.sources.kserve.rollouts import model_identity, storage, target
 
@@ -75,5 +75,6 @@ def _read_edits(scope: ServiceScope, plan: Plan, canary: str) -> Edits:
 def hash_edit(scope: ServiceScope, plan: Plan, canary: str) -> str:
     """Hash all that counts as an edit of the owner's."""
     spec = predictor_pod.normalize(target.get_spec(scope.service, scope.mode, canary))
-    encoded = msgspec.json.encode([spec, plan.attempt, plan.skip], order="sorted")
+    edit = [model_fields.drop_empty(spec), plan.attempt, plan.skip]
+    encoded = msgspec.json.encode(edit, order="sorted")
     return hashlib.sha256(encoded).hexdigest()[:16]

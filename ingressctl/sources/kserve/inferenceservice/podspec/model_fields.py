@@ -67,13 +67,13 @@ def _select_fields(part: Raw) -> Any:
     fields["ports"] = [port.get("containerPort") for port in list_items(part, "ports")]
     fields["lifecycle"] = omit_keys(get_mapping(part, "lifecycle"), "preStop")
     fields["image"] = str(part.get("image") or "").removeprefix("docker.io/")
-    return _drop_empty(fields)
+    return drop_empty(fields)
 
 
-def _drop_empty(value: Any) -> Any:
+def drop_empty(value: Any) -> Any:
     """KServe's webhook adds some empty fields to a manifest, and removes others."""
     if isinstance(value, Mapping):
-        return {key: kept for key, item in value.items() if (kept := _drop_empty(item))}
+        return {key: kept for key, item in value.items() if (kept := drop_empty(item))}
     if isinstance(value, list | tuple):
-        return [_drop_empty(item) for item in value]
+        return [drop_empty(item) for item in value]
     return value

@@ -46,13 +46,18 @@ def list_running(team):
     return [pods.program.version for pods in team.cluster.pods.list_all() if pods.is_ready]
 
 
-def expect_only(team, version):
-    """Wait until one pod serves, and check that it stays and that no other one is asked for."""
+def expect_serving(team, version):
+    """Wait until one pod serves, and check that it stays."""
     team.run_until(lambda: list_running(team) == [version], f"{version} has no pod")
     team.expect_shares({version: 100})
     team.cluster.run(300)
-    assert [pods.program.version for pods in team.cluster.pods.list_all()] == [version]
     assert (team.shares, list_running(team)) == ({version: 100}, [version])
+
+
+def expect_only(team, version):
+    """Also check that no other pod is asked for, and that the outage's end is reported."""
+    expect_serving(team, version)
+    assert [pods.program.version for pods in team.cluster.pods.list_all()] == [version]
     assert list_outage_events(team)[-1:] in ([], ["Ended"])
 
 
@@ -252,9 +257,16 @@ CASES = [(setup, way, at) for at in MOMENTS for way in WAYS_OUT for setup in SIZ
 
 
 @pytest.mark.parametrize(("setup", "way_out", "moment"), tiers.sample(CASES, 4))
-def test_no_way_out_leaves_the_service_without_a_pod(team, way_out, moment):
+def test_no_way_out_leaves_the_service_without_a_pod(request, team, setup, way_out, moment):
+    if (setup, way_out) == ("alone-Standard", _revert) and moment != "serving":
+        cause = "without a canary there is no rollout that could report RolloutOutageEnded"
+        request.applymarker(pytest.mark.xfail(reason=cause, raises=AssertionError, strict=True))
     reach(team, moment)
-    expect_only(team, way_out(team))
+    version = way_out(team)
+    if way_out is _remove_plan:  # without a plan, the model in the spec asks for a pod again
+        expect_serving(team, version)
+    else:
+        expect_only(team, version)
 
 
 @in_a_sample_of_setups

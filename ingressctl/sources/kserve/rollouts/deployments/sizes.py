@@ -95,6 +95,10 @@ def apply(scope: ServiceScope, progress: Progress, sizing: Sizing) -> None:
         if progress.stage == "RolledBack" or _is_canary_fixed(scope, sizing.share):
             scale = Scale(max(scale.pods, 1), is_capped=True) if scale != STOPPED else scale
         scope.draft.canary_scales = {progress.canary: _add_maximum(scale, maximum)}
+    elif sizing.size and sizing.size.is_stable_restarting:
+        aborted = _find_canary(scope, progress.canary)
+        if aborted and not aborted.trafficPercent:  # it has the pod that the predictor needs
+            scope.draft.canary_scales = {progress.canary: STOPPED}
 
 
 def count_fixed_pods(scope: ServiceScope, progress: Progress) -> int:

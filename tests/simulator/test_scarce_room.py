@@ -298,7 +298,9 @@ def test_an_exchange_that_an_earlier_release_began_continues(team):
     before = team.cluster.pods.list_all()
     team.cluster.start()
     team.cluster.run(100)
-    assert (team.cluster.pods.list_all(), team.shares["v2"]) == (before, 75)
+    after = team.cluster.pods.list_all()
+    assert (len(after), team.shares["v2"]) == (len(before), 75)
+    assert all(pod in after for pod in before)
     team.plan["steps"] = [{"weight": 100}]
     team.commit()
     finish(team, load, "v2")

@@ -86,8 +86,11 @@ def _find_cause(split: Split, size: Size, now: datetime) -> Exchange | None:
     spare = max(_count_placed(split, size) - size.needed, 1)
     if shortage and _find_lack(split, size) is Lack.QUOTA:
         return Exchange(shortage.message, spare, false_room=split.room)
-    if shortage and size.unschedulable_since and now >= size.unschedulable_since + LONG_WAIT:
-        return Exchange(shortage.message, spare, keeps_pending=True)
+    if shortage and size.unschedulable_since:
+        # An exchange that the plan has started need not wait for the rest of its `maxSurge`.
+        is_below_plan = size.exchange_at and spare < _count_planned_spare(split, size)
+        if is_below_plan or now >= size.unschedulable_since + LONG_WAIT:
+            return Exchange(shortage.message, spare, keeps_pending=True)
     if size.exchange_at:
         return None
     if split.max_surge and split.max_surge.count_pods(size.needed) < size.wanted:

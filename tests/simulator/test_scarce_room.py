@@ -324,10 +324,7 @@ def test_a_parked_revision_of_an_hpa_can_start_once_the_rollout_has_ended(team):
 
 
 @pytest.mark.parametrize("seed", tiers.sample((*range(24), 39, 42, 72, 118), 0))
-def test_a_history_without_room(request, seed):
-    if seed == 72:
-        cause = "a need that is one pod too high delays the revert until the rollout rests"
-        request.applymarker(pytest.mark.xfail(reason=cause, raises=AssertionError, strict=True))
+def test_a_history_without_room(seed):
     random, setup = Random(seed), SIZED_SETUPS[seed % 3]
     with failures.start(setup, seed=seed // 3 * 3) as team:
         pods = random.randint(2, 7)

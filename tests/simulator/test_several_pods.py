@@ -198,11 +198,6 @@ def test_a_first_pod_outlives_the_progress_deadline_and_the_wait_names_it(team):
 
 @pytest.mark.slow
 @pytest.mark.parametrize("setup", KNATIVE_SETUPS)
-@pytest.mark.xfail(
-    reason="after an exchange, the retired revision starts one more pod in the freed room",
-    raises=AssertionError,
-    strict=True,
-)
 def test_a_revision_that_was_parked_for_room_starts_no_pod_when_it_is_released(setup):
     plan = {"steps": [{"weight": 100}]}
     events = [Event(0, "room", {"quota": 5}), Event(10, "model", "good")]

@@ -1,7 +1,7 @@
 """A service's load, the autoscalers that measure it, and a sample of what its clients get."""
 
 import math
-from collections import Counter, defaultdict, deque
+from collections import Counter, defaultdict
 from typing import NamedTuple
 
 from ingressctl.api.knative import revision_overrides
@@ -41,7 +41,7 @@ class Traffic:
     def __init__(self, team, pods, metric):
         self.pods, self.samples, self.on_sample = pods, [], lambda: None
         self._team, self._cluster, self._metric = team, team.cluster, metric
-        self._seen = defaultdict(lambda: deque([0] * WINDOW_TICKS, WINDOW_TICKS))
+        self._seen = defaultdict(list)
         self._stale = set()
         """The revisions whose autoscaler has had no pod to measure since they were parked."""
         self._state, self._changed_at = None, 0
@@ -92,9 +92,10 @@ class Traffic:
         share = self._shares[ref] if self._metric == "requests" else 1
         if self._metric == "memory" and not self._shares[ref]:
             share = 0  # an idle server frees its buffers
-        self._seen[ref].append(self.pods * share * self._costs[ref])
-        seen = list(self._seen[ref])[-count_window_ticks(cluster, ref, TICK_SECONDS) :]
-        count = math.ceil(round(sum(seen) / len(seen), 6))
+        # Like Knative's, a window that was shortened has forgotten the older samples for good.
+        ticks = min(count_window_ticks(cluster, ref, TICK_SECONDS), WINDOW_TICKS)
+        seen = self._seen[ref] = [*self._seen[ref], self.pods * share * self._costs[ref]][-ticks:]
+        count = math.ceil(round(sum(seen) / ticks, 6))
         autoscaler = find_autoscaler(cluster, ref)
         if not autoscaler:
             if ref in cluster.api.objects and not ref.name.endswith("-deployment"):

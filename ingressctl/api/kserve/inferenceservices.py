@@ -193,13 +193,17 @@ class InferenceService:
     def object_name(self, component: str) -> str:
         """Return the name of the component's Service, Deployment or Knative Service."""
         if component == "predictor" and self.spec.predictor.name:
-            return f"{self.name}-{self.spec.predictor.name}-predictor"
+            return self.build_predictor_name(self.spec.predictor.name)
         suffix = LEGACY_SUFFIX if component in self.legacy else ""
         return f"{self.name}-{component}{suffix}"
 
     def canary_name(self, canary: Canary) -> str:
         """Return the name of a canary's Service and Deployment."""
-        return f"{self.name}-{canary.predictor.name}-predictor"
+        return self.build_predictor_name(str(canary.predictor.name))
+
+    def build_predictor_name(self, name: str) -> str:
+        """Return the same for any named predictor, such as a canary that has left the spec."""
+        return f"{self.name}-{name}-predictor"
 
 
 def parse_lenient(obj: Raw) -> InferenceService | None:

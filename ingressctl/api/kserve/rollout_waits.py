@@ -8,6 +8,8 @@ from typing import NamedTuple
 
 STABLE_DOWN = "the stable model is down"
 STABLE_LOST = "the stable revision was lost, so no model serves"
+OVER_QUOTA = "exceeded quota"
+"""How the API server begins its refusal of a pod for which a ResourceQuota has no room."""
 LONG_WAIT = timedelta(minutes=15)
 """From when a wait or a pause counts as long. The Cluster Autoscaler gives a new node that time."""
 

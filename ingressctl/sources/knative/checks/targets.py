@@ -6,6 +6,7 @@ from collections.abc import Iterator
 from functools import partial
 
 from ingressctl.api.kserve import rollouts, route_labels
+from ingressctl.api.kserve.rollout_waits import OVER_QUOTA
 from ingressctl.api.refs import Kind, Raw, Ref, controller_ref, labels_of, ref_of, uid_of
 from ingressctl.core.kinds import KNATIVE_CONFIGURATION, KNATIVE_ROUTE, KNATIVE_SERVICE
 from ingressctl.core.results.outcome import Finding
@@ -82,7 +83,7 @@ def _check_route(route: Raw, subject: Ref, snapshot: Snapshot) -> Iterator[Findi
             effect="the new traffic split is not applied" if is_served else "no traffic is served",
             reason=error.reason,
             problem=": ".join(filter(None, (str(error).removesuffix("."), failure))),
-            remedy=_FIX_QUOTA if "exceeded quota" in failure else remedy,
+            remedy=_FIX_QUOTA if OVER_QUOTA in failure else remedy,
         )
 
 

@@ -152,4 +152,4 @@ def _is_promoted(scope: ServiceScope, component: str, canary: Raw, stable: Raw) 
 
 
 def _get_name(scope: ServiceScope, status: Raw) -> str:
-    return scope.service.canary_name(Canary(0, Component(name=status["name"])))
+    return scope.service.build_predictor_name(status["name"])

@@ -14,7 +14,7 @@ from ingressctl.api.formats.merge_patch import apply_merge_patch
 from ingressctl.api.formats.timestamps import parse_timestamp
 from ingressctl.api.knative import keys
 from ingressctl.api.knative.revision_overrides import MIN_SCALE
-from ingressctl.api.kserve.rollout_waits import Lack, Shortage
+from ingressctl.api.kserve.rollout_waits import OVER_QUOTA, Lack, Shortage
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, annotations_of, is_terminating, labels_of, ref_of
 from ingressctl.core.snapshot import Reader
@@ -31,7 +31,6 @@ STALL_TIME = timedelta(minutes=2)
 
 _LACKS = {"Unschedulable": Lack.NODE, "SchedulingGated": Lack.GATE}
 _REFUSED_POD = re.compile(r'^pods "[^"]*" is forbidden: ')
-_OVER_QUOTA = "exceeded quota"
 _MAX_MESSAGE_LENGTH = 400
 _METADATA = "name namespace uid resourceVersion creationTimestamp deletionTimestamp".split()
 _LABELS = (names.SERVICE_LABEL, keys.SERVICE, keys.REVISION, "app", TEMPLATE_LABEL)
@@ -146,7 +145,7 @@ def find_shortage(health: Health, refusal: str) -> Shortage | None:
     if not refusal:
         return health.unschedulable
     cause = _REFUSED_POD.sub("", refusal, count=1)
-    return _build_shortage(Lack.QUOTA if cause.startswith(_OVER_QUOTA) else Lack.ADMISSION, cause)
+    return _build_shortage(Lack.QUOTA if cause.startswith(OVER_QUOTA) else Lack.ADMISSION, cause)
 
 
 def _build_shortage(lack: Lack, message: str) -> Shortage:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from ingressctl.api.formats.mappings import get_mapping, get_text, list_items
-from ingressctl.api.kserve.inferenceservices import Canary, Component
+from ingressctl.api.kserve.inferenceservices import Canary
 from ingressctl.api.kserve.rollout_sizes import STOPPED, Handover, Scale, Size
 from ingressctl.api.kserve.rollout_waits import Reason, Wait
 from ingressctl.api.kserve.rollouts import Progress
@@ -44,7 +44,7 @@ def _size_handover(
     scope: ServiceScope, split: Split, progress: Progress, stored: Progress
 ) -> Sizing:
     """Ask for all of the predictor's pods at once. No clock runs until it has the traffic."""
-    name = scope.service.canary_name(Canary(0, Component(name=stored.canary)))
+    name = scope.service.build_predictor_name(stored.canary)
     pods = max(_read_deployment(scope, name).desired, stored.size.needed if stored.size else 1)
     size = Size(pods, measured=pods if pods > split.stable.minimum else 0)
     split = replace(split, max_surge=None)

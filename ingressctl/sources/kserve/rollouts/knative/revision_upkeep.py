@@ -155,13 +155,14 @@ def _patch_revision(
     patches = list(_annotate(scope, revision, scaled, overrides, name in upkeep.protected))
     yield from patches
 
-    replicas = _count_replicas(scope, revision)
     if action is _Action.PARK:
         # Until the PodAutoscaler has its new class, Knative would scale the Deployment up again.
-        if (pods or replicas) and is_parked(scope, name):
+        if is_parked(scope, name) and (pods or _count_replicas(scope, revision)):
             yield _scale(scope, name, 0)
-    elif scale and name == upkeep.unstarted and replicas > max(scale.pods, 1) and not patches:
-        yield _scale(scope, name, max(scale.pods, 1))  # Knative no longer applies its minimum
+    elif scale and name == upkeep.unstarted and not patches:
+        minimum = max(scale.pods, 1)  # which Knative no longer applies
+        if _count_replicas(scope, revision) > minimum:
+            yield _scale(scope, name, minimum)
 
 
 def _build_overrides(

@@ -204,6 +204,12 @@ def test_an_edited_runtime_stops_no_pod_until_the_owner_raises_attempt(team, mom
     expect_only(team, f"{serving}b")
 
 
+@pytest.mark.parametrize("setup", tiers.sample(KNATIVE_SETUPS))
+def test_a_minimum_of_zero_is_an_edit_of_the_spec(team):
+    team.fields["minReplicas"] = 0
+    assert "IC7227" in team.commit()
+
+
 @in_a_sample_of_setups
 @pytest.mark.parametrize("moment", tiers.sample(["at rest", "serving"]))
 def test_an_edit_of_the_plan_stops_no_pod(team, moment):
@@ -257,10 +263,7 @@ CASES = [(setup, way, at) for at in MOMENTS for way in WAYS_OUT for setup in SIZ
 
 
 @pytest.mark.parametrize(("setup", "way_out", "moment"), tiers.sample(CASES, 4))
-def test_no_way_out_leaves_the_service_without_a_pod(request, team, setup, way_out, moment):
-    if (setup, way_out) == ("alone-Standard", _revert) and moment != "serving":
-        cause = "without a canary there is no rollout that could report RolloutOutageEnded"
-        request.applymarker(pytest.mark.xfail(reason=cause, raises=AssertionError, strict=True))
+def test_no_way_out_leaves_the_service_without_a_pod(team, way_out, moment):
     reach(team, moment)
     version = way_out(team)
     if way_out is _remove_plan:  # without a plan, the model in the spec asks for a pod again

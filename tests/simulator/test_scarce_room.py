@@ -105,6 +105,17 @@ def test_max_surge_exchanges_at_once_and_orders_no_node(team, surge):
 
 
 @in_a_sample_of_setups
+def test_an_exchange_does_not_wait_for_the_part_of_max_surge_that_does_not_fit(team):
+    load = add_load(team, 6)
+    load.limit_room("nodes", 1)
+    load.set_max_surge(2)
+    team.propose()
+    team.cluster.run(EXPIRY_SECONDS - 300)
+    assert team.shares == {"v2": 100}
+    finish(team, load, "v2")
+
+
+@in_a_sample_of_setups
 @pytest.mark.parametrize("cause", tiers.sample(["neighbor", "other nodes"]))
 @pytest.mark.parametrize("kind", tiers.sample(["nodes", "quota"]))
 def test_a_canary_that_never_gets_the_freed_room_costs_one_pod(team, cause, kind):

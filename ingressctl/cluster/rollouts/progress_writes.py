@@ -16,8 +16,9 @@ from ingressctl.core.results.outcome import Event
 from ingressctl.core.status import conditions, route_status
 from ingressctl.reconcile.pipeline import ReconcileResult
 from ingressctl.reconcile.writes.planner import WritePlan
+from ingressctl.rollouts import outage_events
 
-_TOPIC, _OUTAGE_TOPIC = "Rollout", "RolloutOutage"
+_TOPIC = "Rollout"
 
 
 def wait_for_routes(state: RolloutState, result: ReconcileResult, delay: float) -> RolloutState:
@@ -83,7 +84,7 @@ def _build_events(old: Progress | None, new: Progress) -> Iterator[Event]:
     """The reconciler reports a bypass, which in Standard mode need not have a progress."""
     if new.is_stable_down and not (old and old.is_stable_down):
         yield _build_event("Warning", "RolloutStableDown", new, new.outage)
-    yield from _report_outage(old, new)
+    yield from outage_events.build(old, new)
     if new.size and new.size.exchange_at and not (old and old.size and old.size.exchange_at):
         text = f"the stable version now gives up pods to the canary: {new.size.exchange.cause}"
         yield _build_event("Normal", "RolloutExchangeStarted", new, text)
@@ -97,21 +98,6 @@ def _build_events(old: Progress | None, new: Progress) -> Iterator[Event]:
         yield _build_event("Normal", "RolloutSucceeded", new)
     elif new.phase == "Progressing" and not new.held:
         yield _build_event("Normal", "RolloutStepStarted", new, f"weight {new.weight}%")
-
-
-def _report_outage(old: Progress | None, new: Progress) -> Iterator[Event]:
-    before = old.size if old and old.size and old.size.outage_since else None
-    after = new.size if new.size and new.size.outage_since else None
-    if after and not before:
-        text = (
-            f"the service is {after.describe_outage()} while a model loads, as maxSurge: 0 allows"
-        )
-        yield Event(
-            "Warning", "RolloutOutageStarted", f"Canary {new.canary}: {text}", _OUTAGE_TOPIC
-        )
-    elif before and not after:
-        text = f"the service is no longer {before.describe_outage()}"
-        yield Event("Normal", "RolloutOutageEnded", f"Canary {new.canary}: {text}", _OUTAGE_TOPIC)
 
 
 def _report_check(old: Progress, new: Progress) -> Iterator[Event]:

@@ -73,8 +73,8 @@ def _read_edits(scope: ServiceScope, plan: Plan, canary: str) -> Edits:
 
 
 def hash_edit(scope: ServiceScope, plan: Plan, canary: str) -> str:
-    """Hash all that counts as an edit of the owner's."""
+    """Hash all that counts as an edit of the owner's. Unlike other zeros, a minimum is no default."""
     spec = predictor_pod.normalize(target.get_spec(scope.service, scope.mode, canary))
-    edit = [model_fields.drop_empty(spec), plan.attempt, plan.skip]
+    edit = [model_fields.drop_empty(spec), spec.get("minReplicas"), plan.attempt, plan.skip]
     encoded = msgspec.json.encode(edit, order="sorted")
     return hashlib.sha256(encoded).hexdigest()[:16]

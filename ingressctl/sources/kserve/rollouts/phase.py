@@ -90,7 +90,7 @@ def reconcile(scope: ServiceScope, build: Build) -> Outcome:
         outcome = _roll_out(scope, adapter, plan, decided, history.progress)
     else:
         handover = wind_down.size_predictor(scope, history.progress)
-        outcome = build(scope)
+        outcome = wind_down.report(scope, build(scope), handover)
     if state := outcome.rollout:
         state = comparison.add_job(scope, gate_metrics.add_series(scope, state, outcome, obstacle))
         outcome = replace(
@@ -112,6 +112,7 @@ def _release(scope: ServiceScope, build: Build) -> Outcome:
     else:
         kept = wind_down.size_predictor(scope, stored)
         outcome = build(scope)
+    outcome = wind_down.report(scope, outcome, kept) if stored else outcome
     return storage.write(scope, outcome, kept, aborts.remember(scope))
 
 

@@ -8,10 +8,11 @@ from __future__ import annotations
 
 from ingressctl.api.kserve import route_pins
 from ingressctl.api.kserve.inferenceservices import COMPONENTS
-from ingressctl.api.kserve.rollouts import NO_ROLLOUT, Progress
+from ingressctl.api.kserve.rollouts import NO_ROLLOUT, Progress, read_progress
 from ingressctl.api.records import replace
 from ingressctl.api.traffic import FULL_PERCENT
 from ingressctl.core.results.outcome import Outcome
+from ingressctl.rollouts import outage_events
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
 from ingressctl.sources.kserve.rollouts.deployments import sizes
 from ingressctl.sources.kserve.rollouts.knative import (
@@ -51,6 +52,12 @@ def release_revisions(
     elif not (patches := tuple(revision_upkeep.restore(scope, COMPONENTS))):
         return outcome, None
     return replace(outcome, patches=(*outcome.patches, *patches)), replace(idle, size=sizing.size)
+
+
+def report(scope: ServiceScope, outcome: Outcome, kept: Progress | None) -> Outcome:
+    """Add the end of an outage, which the controller itself reports only for an open rollout."""
+    events = outage_events.build(read_progress(scope.service.raw), kept)
+    return replace(outcome, events=(*outcome.events, *events))
 
 
 def _build_idle(stored: Progress) -> Progress:

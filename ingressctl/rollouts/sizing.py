@@ -310,8 +310,13 @@ def _complete(split: Split, result: Sizing, now: datetime) -> Sizing:
 
 def _explain(split: Split, size: Size) -> Wait:
     subject = f"the canary's pods ({size.ready} of {size.wanted} are ready)"
+    blocking = next((pool for pool in (split.canary, split.stable) if pool.is_blocking), None)
     if not split.can_scale:
         subject += f"; another controller sizes the canary ({codes.CANARY_NOT_SIZED})"
+    elif size.ready >= size.wanted and blocking and blocking.shortage:
+        shortage = blocking.shortage
+        subject = f"Knative to withdraw a pod that it cannot get ({shortage.message})"
+        subject += f"; if it does not, {shortage.lack.value}"
     elif cause := exchange.explain(split, size):
         subject += f": {cause}"
     return Wait(Reason.PODS, subject)

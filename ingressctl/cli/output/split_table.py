@@ -11,6 +11,8 @@ from ingressctl.plan.describe.route_rows import UNKNOWN
 from ingressctl.plan.describe.traffic_splits import Share
 
 _STATES = {"True": "Ready", "False": "Failed", "Unknown": "Starting", "": "-"}
+_MISSING_POD_REASONS = ("FailedCreate", "Unschedulable")
+"""One missing pod makes Knative report a revision as failed, while its other pods still serve."""
 
 
 def format_lines(
@@ -62,4 +64,6 @@ def format_percent(value: float | None) -> str:
 def _format_state(share: Share) -> str:
     state = share.state
     reason = f" ({state.reason})" if state.status == "False" and state.reason else ""
+    if share.served and state.reason in _MISSING_POD_REASONS and state.status == "False":
+        return f"Short of pods{reason}"
     return _STATES[state.status] + reason

@@ -313,6 +313,11 @@ class TestCaps:
         result = decide(stable, running(2), stored=EXCHANGING, **self.FIELDS)
         assert (result.share, result.stable) == (25, Scale(3, True))
 
+    def test_a_canary_with_all_its_pods_is_not_said_to_wait_for_them(self):
+        canary = running(4, desired=5, floor=5, shortage=QUOTA, is_blocking=True)
+        result = decide(running(1), canary, stored=EXCHANGING, weight=100, served=75)
+        assert result.wait.subject.startswith("Knative to withdraw a pod that it cannot get")
+
 
 class TestReturning:
     @pytest.mark.parametrize(

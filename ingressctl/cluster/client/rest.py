@@ -45,6 +45,8 @@ RELOAD_EVERY = 10.0
 
 CLOCK_SYNC_SECONDS = 30.0
 """Interval between measurements of the API server's clock offset."""
+_DATE_ERROR = timedelta(seconds=2)
+"""How far a Date header can lag, by its whole seconds and the time that the response takes."""
 
 T = TypeVar("T")
 
@@ -276,9 +278,12 @@ class RestClient:
         """Update the offset of the server's clock from a Date header, if an update is due."""
         if date is None or time.monotonic() < self._clock_due:
             return
-        self._clock_due = time.monotonic() + CLOCK_SYNC_SECONDS
+        is_first, self._clock_due = not self._clock_due, time.monotonic() + CLOCK_SYNC_SECONDS
         with contextlib.suppress(ValueError):
-            self._clock_origin = parsedate_to_datetime(date) - timedelta(seconds=time.monotonic())
+            step = parsedate_to_datetime(date) - self.now()
+            # A step back by the header's rounding would bring back a deadline that has passed.
+            if is_first or not -_DATE_ERROR < step < timedelta():
+                self._clock_origin += step
 
     async def _build_headers(
         self, method: str, path: str, content_type: str

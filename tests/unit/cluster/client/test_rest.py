@@ -4,12 +4,13 @@ from __future__ import annotations
 
 import asyncio
 from collections.abc import Awaitable, Callable
+from datetime import timedelta
 from pathlib import Path
 
 import pytest
 from aiohttp import web
 
-from ingressctl.cluster.client import api_errors
+from ingressctl.cluster.client import api_errors, rest
 from ingressctl.cluster.client.api_errors import ApiStatusError
 from ingressctl.cluster.client.connection import KubeOptions
 from ingressctl.cluster.client.rest import RestClient, TransportError
@@ -216,3 +217,22 @@ async def test_a_throttled_list_continues_at_its_page(
     assert [items async for items, _ in client.list_pages(SPACES, bytes)] == expected
     assert len(server.log) == len(expected) + 1
     assert server.log[2].at - server.log[1].at >= 1
+
+
+@pytest.mark.parametrize(("lag", "steps_back"), [(0, False), (3600, True)])
+async def test_the_clock_follows_the_server_but_not_the_rounding_of_its_header(
+    server: ApiServer,
+    client: RestClient,
+    monkeypatch: pytest.MonkeyPatch,
+    lag: int,
+    steps_back: bool,
+) -> None:
+    monkeypatch.setattr(rest, "CLOCK_SYNC_SECONDS", 0)
+    start = server.objects.now()
+    monkeypatch.setattr(server.objects, "now", lambda: start)
+    await client.get(SPACES)
+    before = client.now()
+    monkeypatch.setattr(server.objects, "now", lambda: start - timedelta(seconds=lag))
+    monkeypatch.setattr(rest, "_DATE_ERROR", timedelta(minutes=5))  # however slow this machine is
+    await client.get(SPACES)
+    assert (client.now() < before) == steps_back

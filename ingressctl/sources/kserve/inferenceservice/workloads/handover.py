@@ -143,10 +143,13 @@ def _keep_promoted_canaries(scope: ServiceScope, result: ComponentsResult, now: 
         name = service.canary_name(canary)
         current = canary_updates.get_current_weight(scope, canary)
         # A plan may roll the next model back, so any of the traffic may go to the predictor.
-        lowest_weight = 0 if PLAN_ANNOTATION in service.annotations else canary.trafficPercent
+        has_plan = PLAN_ANNOTATION in service.annotations
+        lowest_weight = 0 if has_plan else canary.trafficPercent
         if current <= lowest_weight or not _is_serving(scope, name):
             continue
-        is_promoted = _is_updating(scope, result) and _is_promoted(scope, result, canary)
+        # A predictor that the plan has shrunk is updated long before it has all its pods.
+        is_edited = _is_updating(scope, result) or (has_plan and _is_replaced(scope, result, name))
+        is_promoted = is_edited and _is_promoted(scope, result, canary)
         if is_promoted and not _has_enough_pods(scope, result, now):
             canary_updates.keep(scope, result, canary, current)
 
@@ -158,6 +161,12 @@ def _is_updating(scope: ServiceScope, result: ComponentsResult) -> bool:
     if scope.draft.former or not (stored and desired and workload_progress.is_rolled_out(stored)):
         return True
     return not workloads.has_desired_template(stored, desired)
+
+
+def _is_replaced(scope: ServiceScope, result: ComponentsResult, name: str) -> bool:
+    """Return whether a canary has yet to get its next template."""
+    desired = result.find_body(scope.build_ref(DEPLOYMENT, name))
+    return bool(desired and not workloads.has_desired_template(scope.get_deployment(name), desired))
 
 
 def _is_promoted(scope: ServiceScope, result: ComponentsResult, canary: Canary) -> bool:

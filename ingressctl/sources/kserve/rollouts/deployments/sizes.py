@@ -15,6 +15,7 @@ from ingressctl.core.status import conditions, workload_progress
 from ingressctl.rollouts.pools import Pool, Sizing, Split, count_part
 from ingressctl.sources.kserve.common import autoscaling
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
+from ingressctl.sources.kserve.inferenceservice.workloads import promotions
 from ingressctl.sources.kserve.pods import names, pod_health
 from ingressctl.sources.kserve.rollouts import pod_pools
 
@@ -198,6 +199,10 @@ def _is_handing_over(scope: ServiceScope, stored: Progress) -> bool:
         return False
     if stored.size and (stored.size.is_stable_stopped or stored.size.is_stable_restarting):
         return False  # the canary's pod must go first
+    deployment = scope.get_deployment(scope.service.build_predictor_name(stored.canary))
+    template = get_mapping(deployment, "spec", "template")
+    if not promotions.has_model(template, scope.get_component_spec("predictor")):
+        return False  # the old pods of a replaced canary can have traffic too
     specified = {canary.predictor.name: canary.trafficPercent for canary in scope.service.canaries}
     return any(
         item.get("name") == stored.canary

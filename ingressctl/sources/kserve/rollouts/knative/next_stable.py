@@ -4,7 +4,8 @@ An urgent fix or a revert in Knative mode gets all traffic once its revision is 
 model arrives before that, `latest` no longer names that revision, and the broken one would stay
 stable. So the progress keeps the revision's name, and the next model waits at 0% until the revision
 is stable and routed, or has failed. A model that changed together with its transformer gets no
-such turn, because it must not serve alone.
+such turn, because it must not serve alone. Nor does one that has too few pods for all traffic,
+and asks for no more, as in an exchange.
 """
 
 from __future__ import annotations
@@ -17,7 +18,9 @@ from ingressctl.api.traffic import FULL_PERCENT
 from ingressctl.core.kinds import KNATIVE_SERVICE
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
 from ingressctl.sources.kserve.inferenceservice.status import restored_revisions
-from ingressctl.sources.kserve.rollouts.knative import revision_state
+from ingressctl.sources.kserve.rollouts import pod_pools
+from ingressctl.sources.kserve.rollouts.knative import revision_state, revision_upkeep
+from ingressctl.sources.kserve.rollouts.knative.revision_state import Revision
 
 
 def record(scope: ServiceScope, state: RolloutState) -> RolloutState:
@@ -41,7 +44,10 @@ def inherit(scope: ServiceScope, progress: Progress, stored: Progress | None) ->
     is_obsolete = progress.phase == "Succeeded" or progress.canary != stored.canary
     if is_obsolete or revision.has_failed or _is_serving(scope, progress.canary, name):
         return replace(progress, next_stable="")
-    if revision.is_routable:
+    is_short = _is_short(scope, stored, revision)
+    if is_short and revision.ready_pods >= max(revision_upkeep.count_desired(revision.raw), 1):
+        return replace(progress, next_stable="")
+    if revision.is_routable and not is_short:
         restored_revisions.set_stable(scope, progress.canary, name)
     return replace(rollouts.hold(progress), next_stable=name)
 
@@ -52,6 +58,14 @@ def find_wait(progress: Progress) -> Wait | None:
         return None
     subject = f"revision {progress.next_stable}, whose model was accepted before this one, to serve"
     return Wait(Reason.STABLE, subject)
+
+
+def _is_short(scope: ServiceScope, stored: Progress, revision: Revision) -> bool:
+    """Return whether the revision cannot carry all traffic, while the stable one still serves."""
+    stable = revision_state.read(scope, restored_revisions.get_stable(scope, stored.canary))
+    if not (stored.size and stable.has_ready_pod) or stable.name == revision.name:
+        return False
+    return revision.ready_pods < stored.size.needed - int(pod_pools.has_no_spare(scope))
 
 
 def _is_serving(scope: ServiceScope, component: str, revision: str) -> bool:

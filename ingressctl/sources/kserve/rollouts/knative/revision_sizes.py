@@ -99,7 +99,7 @@ def _drain(scope: ServiceScope, stored: Progress, canary: Versions) -> Sizing | 
     stable = revision_state.read(scope, restored_revisions.get_stable(scope, canary.name))
     name = stored.size.leaving
     if not name and stored.size.missing and (stored.is_open or stored.is_gradual):
-        name = stored.started
+        name = stored.next_stable or stored.started
     leaving = revision_state.read(scope, "" if name in (stable.name, canary.latest.name) else name)
     if not (stable.raw and leaving.has_ready_pod):
         return None
@@ -180,7 +180,8 @@ def build_patches(
             upkeep = replace(upkeep, scales=_list_scales(scope, item, progress, sizing))
             if _is_unstarted(item.latest, progress):
                 upkeep = replace(upkeep, unstarted=item.latest.name)
-            if sizing.leaving_share and is_short:  # the new canary would take the freed room
+            is_in_the_way = is_short or revision_upkeep.is_parked(scope, item.latest.name)
+            if sizing.leaving_share and is_in_the_way:  # the new canary would take the freed room
                 upkeep = replace(upkeep, used={*upkeep.used} - {item.latest.name})
         elif item.has_new_model:
             pods = None if is_rejected else _size_follower(scope, item)
@@ -252,6 +253,8 @@ def _list_scales(
             (leaving, sizing.canary),
             (canary.latest, Scale(1)),
         ]
+    elif progress.is_complete and not sizing.stable:
+        sizes = []  # new bounds come with a new revision, from which they would take the room
     elif progress.is_complete or canary.latest.name == canary.stable.name:
         sizes = [(canary.latest if canary.latest.raw else canary.stable, sizing.stable)]
     elif _has_left(canary, progress) and sizing.canary != STOPPED:

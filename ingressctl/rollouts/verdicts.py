@@ -64,6 +64,8 @@ class Candidate(Value, frozen=True):
     spec: str = ""
     """A hash of the canary's whole spec, with its resources and its scheduling."""
     runtime: str = ""
+    needs_pod: bool = False
+    """Whether an edit awaits the pod that `maxSurge: 0` frees, even if it keeps the model."""
     is_standard: bool = False
     is_live: bool = True
     assumes_ready: bool = False
@@ -101,6 +103,9 @@ def decide_revision(
     rejected = _recall_rejection(first, history)
     if rejected and is_stable and (stored is None or stored.is_idle):
         return _leave_unchecked(first, "a rejected model was promoted while the plan was removed")
+    is_edited = candidate.needs_pod and is_accepted and not is_stable
+    if continued and continued.is_complete and is_edited:
+        return _skip_steps(candidate, first, stored)
     if known := continued or rejected:
         return known
     if is_stable:

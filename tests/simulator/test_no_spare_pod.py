@@ -75,6 +75,17 @@ def test_the_only_pod_has_all_traffic_at_every_step(team):
 
 
 @in_each_setup
+def test_an_only_pod_that_awaits_approval_is_reported_at_100_and_can_be_aborted(team):
+    team.plan["steps"] = [{"weight": 50}]
+    team.propose()
+    team.reach("AwaitingApproval")
+    team.cluster.run(300)
+    assert (team.shares, team.progress.share) == ({"v2": 100}, 100)
+    assert team.progress.stage == "AwaitingApproval"
+    expect_only(team, _abort(team))
+
+
+@in_each_setup
 def test_an_only_pod_is_replaced_although_its_autoscaler_wants_more(team, room):
     team.cluster.pods.limit()
     plan = team.plan
@@ -204,10 +215,31 @@ def test_an_edited_runtime_stops_no_pod_until_the_owner_raises_attempt(team, mom
     expect_only(team, f"{serving}b")
 
 
-@pytest.mark.parametrize("setup", tiers.sample(KNATIVE_SETUPS))
-def test_a_minimum_of_zero_is_an_edit_of_the_spec(team):
-    team.fields["minReplicas"] = 0
+@pytest.mark.parametrize("setup", KNATIVE_SETUPS)
+@pytest.mark.parametrize("fields", tiers.sample([{"timeout": 90}, {"minReplicas": 0}]))
+@pytest.mark.parametrize("serving", tiers.sample(["v1", "v2"]))
+def test_an_edit_that_keeps_the_model_gets_the_pod_too(team, fields, serving):
+    if serving == "v2":
+        team.propose()
+        team.reach("Succeeded")
+        team.cluster.run(300)
+    (before,) = team.cluster.pods.list_all()
+    team.fields |= fields
     assert "IC7227" in team.commit()
+    team.cluster.run(STOP_SECONDS + LOAD_SECONDS + 30)
+    (after,) = team.cluster.pods.list_all()
+    assert (after.is_ready, team.shares) == (True, {serving: 100})
+    assert after.deployment != before.deployment
+    assert list_outage_events(team)[-1] == "Ended"
+
+
+@pytest.mark.parametrize("setup", tiers.sample(KNATIVE_SETUPS))
+def test_an_edit_that_makes_no_revision_stops_no_pod(team):
+    before = team.cluster.pods.list_all()
+    team.fields["minReplicas"] = 1
+    team.commit()
+    team.cluster.run(600)
+    assert (team.cluster.pods.list_all(), team.progress.stage) == (before, "Succeeded")
 
 
 @in_a_sample_of_setups

@@ -66,6 +66,9 @@ class Pin(msgspec.Struct, frozen=True, omit_defaults=True, rename="camel"):
     """The identity of the last model in the spec that KServe was seen to write."""
     generation: int = 0
     """The generation of the Knative Service that had that model."""
+    spec: str = ""
+    template: str = ""
+    """With `maxSurge: 0`, hashes of the spec that it had, and of the template predicted for it."""
     is_waiting: bool = False
     """Whether a transformer or explainer has a new model that does not serve yet."""
 

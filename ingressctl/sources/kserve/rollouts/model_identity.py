@@ -13,6 +13,7 @@ import hashlib
 import msgspec
 
 from ingressctl.api.formats.mappings import get_mapping, list_items, omit_keys
+from ingressctl.api.knative import autoscaling
 from ingressctl.api.kserve import inferenceservices
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, uid_of
@@ -69,6 +70,13 @@ def describe_template(revision: Raw) -> tuple[Raw, ...]:
         if key.startswith(names.INTERNAL) and not key.startswith(_SIDECAR_ANNOTATIONS)
     }
     return model_fields.describe(spec, metadata), injected
+
+
+def hash_template(template: Raw) -> str:
+    """Hash a Revision template's pod and autoscaler settings, or return "" if there is none."""
+    annotations = get_mapping(template, "metadata", "annotations").items()
+    scaling = {key: value for key, value in annotations if key.startswith(autoscaling.PREFIX)}
+    return _hash([template.get("spec"), scaling]) if template else ""
 
 
 def hash_images(revision: Raw) -> str:

@@ -73,7 +73,7 @@ def _read_edits(scope: ServiceScope, plan: Plan, canary: str) -> Edits:
 
 
 def hash_edit(scope: ServiceScope, plan: Plan, canary: str) -> str:
-    """Hash all that counts as an edit of the owner's. Unlike other zeros, a minimum is no default."""
+    """Hash all that counts as an edit of the owner's. A minimum of 0 is no empty default."""
     spec = predictor_pod.normalize(target.get_spec(scope.service, scope.mode, canary))
     edit = [model_fields.drop_empty(spec), spec.get("minReplicas"), plan.attempt, plan.skip]
     encoded = msgspec.json.encode(edit, order="sorted")

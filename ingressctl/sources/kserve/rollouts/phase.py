@@ -128,7 +128,7 @@ def _roll_out(
 
     progress, sizing = adapter.size(progress, stored)
     plan = verdicts.select_plan(plan, progress, is_standard=scope.is_standard)
-    outcome, state = adapter.route(plan, replace(progress, weight=sizing.share), sizing)
+    outcome, state = adapter.route(plan, pod_pools.apply_share(progress, sizing), sizing)
     if outcome.errors and is_new:
         return outcome  # a spec that cannot be built starts no rollout
     outcome = adapter.complete(outcome, pod_pools.add_size(scope, state, progress, sizing), sizing)

@@ -110,12 +110,21 @@ def _pass_on(size: Size, now: datetime) -> Size:
     return Size(size.needed, size.measured, outage_since=size.outage_since)
 
 
+def apply_share(progress: Progress, result: Sizing) -> Progress:
+    """Return the progress to route. An only pod has all traffic, but that is no approval."""
+    routed = replace(progress, weight=result.share)
+    is_unapproved = routed.is_complete and not progress.is_complete
+    return replace(routed, phase="Progressing") if is_unapproved else routed
+
+
 def add_size(
     scope: ServiceScope, state: RolloutState, progress: Progress, result: Sizing
 ) -> RolloutState:
     """Complete a state that was observed at the limited share with the step's own weight."""
     edits = outage_consent.record(scope, progress, result)
     sized = replace(state.progress, weight=progress.weight, size=result.size, edits=edits)
+    if progress.stage == "AwaitingApproval":
+        sized = replace(sized, phase=progress.phase)
     state = replace(state, progress=sized, has_shortage=result.has_shortage)
     if result.size and result.size.needed == 1 and has_no_spare(scope) and result.size.wanted:
         return _add_last_pod(state, result)

@@ -168,7 +168,9 @@ def _is_latest_harmless(component: Component) -> bool:
 
 def _is_checked_with_all_traffic(plan: Plan, progress: Progress) -> bool:
     """A canary that has the service's only pod has all traffic from its first step on."""
-    has_checks = progress.step < progress.steps or plan.gates or plan.steps[-1].pause
+    last = plan.steps[-1]
+    is_unfinished = progress.step < progress.steps or last.weight < FULL_PERCENT
+    has_checks = is_unfinished or plan.gates or last.pause
     return progress.weight == FULL_PERCENT and bool(has_checks)
 
 

@@ -85,7 +85,7 @@ def _roll_out(scope: ServiceScope, plan: Plan, outcome: Outcome, now: datetime) 
     record = past.record.add_result(progress)
 
     sizing = revision_sizes.decide(scope, progress, past.progress, canary, followers)
-    limited = replace(progress, weight=sizing.share)
+    limited = pod_pools.apply_share(progress, sizing)
     traffic = _select_traffic(scope, limited, canary, followers, sizing)
     state = _observe(scope, plan, limited, canary, followers, traffic)
     state = pod_pools.add_size(scope, state, progress, sizing)

@@ -27,7 +27,7 @@ from ingressctl.sources.kserve.inferenceservice import components_phase
 from ingressctl.sources.kserve.inferenceservice.reconcile_state import StatusDraft
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
 from ingressctl.sources.kserve.pods import names
-from ingressctl.sources.kserve.rollouts import model_identity
+from ingressctl.sources.kserve.rollouts import model_identity, pod_pools
 from ingressctl.sources.kserve.rollouts.knative import frozen_routes, revision_state
 from ingressctl.sources.kserve.rollouts.knative.revision_sizes import Versions
 from ingressctl.sources.kserve.rollouts.knative.revision_state import Revision
@@ -51,13 +51,20 @@ def observe(scope: ServiceScope, name: str, stored: Pin, now: datetime) -> Compo
     service, route = read_objects(scope, name)
     source = identify_source(scope, name)
     current = Pin(source=source, generation=get_generation(service))
+    if service and pod_pools.has_no_spare(scope):
+        template = model_identity.hash_template(_predict_template(scope, service, now))
+        current = replace(current, spec=model_identity.hash_spec(scope, name), template=template)
     is_written = bool(service) and _is_written(scope, name, service, source, stored, now)
     stable = revision_state.read(scope, _find_stable(scope, name, service, route))
+    created = get_text(service, "status", "latestCreatedRevisionName")
+    if _is_edit_pending(current, stored):  # a rollout that is running ends first
+        current = replace(current, spec=stored.spec, template=stored.template)
+        is_written = is_written and stable.name != created
     latest = _find_latest(scope, service if is_written else {})
     return Component(
         name=name,
         routing=route,
-        created=get_text(service, "status", "latestCreatedRevisionName"),
+        created=created,
         stable=stable,
         latest=latest,
         has_new_model=bool(stable.raw) and latest.model != stable.model,
@@ -125,24 +132,40 @@ def _is_written(
     if get_generation(service) == last_match.generation:
         if source == last_match.source:
             return True
-        predicted = _predict_template(scope, service, now)
+        predicted = _predict_model(scope, service, now)
         return bool(predicted) and predicted == model_identity.describe_template(actual)
-    predicted = _predict_template(scope, service, now)
+    predicted = _predict_model(scope, service, now)
     if not predicted:
         return True
     chosen = scope.get_component_spec(name)
     return not pod_texts.is_missing_any(chosen, desired=predicted, stored=actual)
 
 
-def _predict_template(scope: ServiceScope, service: Raw, now: datetime) -> tuple[Raw, ...]:
+def _is_edit_pending(current: Pin, last_match: Pin) -> bool:
+    """Return whether KServe has yet to write an edit of the template, even one for the same model.
+
+    Under a full quota, it cannot do so until the rollout has freed a pod.
+    """
+    if not (current.template and last_match.template):
+        return False
+    is_edited = current.spec != last_match.spec and current.template != last_match.template
+    return is_edited and current.generation == last_match.generation
+
+
+def _predict_model(scope: ServiceScope, service: Raw, now: datetime) -> tuple[Raw, ...]:
     """Return what identifies the model in KServe's next template, or nothing after an error."""
+    template = _predict_template(scope, service, now)
+    return model_identity.describe_template(template) if template else ()
+
+
+def _predict_template(scope: ServiceScope, service: Raw, now: datetime) -> Raw:
     trial = replace(scope, draft=StatusDraft.of(scope.service, scope.reader))
     try:
         children = components_phase.reconcile(trial, now).children
     except ConfigError:
-        return ()
+        return {}
     body = next((child.body for child in children if child.ref == ref_of(service)), None)
-    return model_identity.describe_template(get_mapping(body, "spec", "template")) if body else ()
+    return get_mapping(body, "spec", "template")
 
 
 def _find_latest(scope: ServiceScope, service: Raw) -> Revision:

@@ -38,6 +38,25 @@ def is_forbidden(split: Split, size: Size) -> bool:
     return bool(split.max_surge and split.max_surge.count_pods(size.needed) >= size.needed)
 
 
+def limit_need(split: Split, size: Size) -> Size:
+    """With `maxSurge: 0`, lower the need to the most pods that the service has had.
+
+    An autoscaler can want more than fit, as after an outage. Giving up one of those frees no room.
+    """
+    stable, canary = split.stable, split.canary
+    if not split.has_no_spare:
+        return size
+    size = replace(size, most_pods=max(size.most_pods, stable.placed + canary.placed))
+    has_canary = split.served or canary.placed
+    if not (has_canary or size.handover or stable.shortage):
+        return size  # the missing pods may be on their way
+    needed = min(size.needed, max(size.most_pods, stable.minimum, 1))
+    if needed == 1 and not has_canary:
+        return replace(end(size), needed=1, measured=0, initial=1)
+    measured, initial = min(size.measured, needed), min(size.initial, needed)
+    return replace(size, needed=needed, measured=measured, initial=initial)
+
+
 def update(split: Split, size: Size, now: datetime) -> Size:
     """Start an exchange that is due, or end one whose cause has gone."""
     if not _is_possible(split, size):
@@ -142,7 +161,8 @@ def count_kept(split: Split, size: Size) -> int:
     """Return the giver's size for now: enough for its share, and no less than the taker needs."""
     fair, carriers = _count_fair(split, size), count_carriers(split, size)
     if split.is_returning:
-        return fair
+        stable = split.stable  # pods that start or terminate take room, but carry nothing yet
+        return max(fair, carriers - stable.ready) if stable.placed > stable.ready else fair
     planned, canary = _count_planned_spare(split, size), split.canary
     if size.exchange.keeps_pending and not (planned or canary.shortage):  # no pod waits for room
         return max(fair, size.handover.pods if size.handover else carriers)
@@ -204,7 +224,7 @@ def limit_growth(split: Split, size: Size, pods: int, own: Pool, others: int) ->
 def scale_taker(split: Split, size: Size, taker: Pool, pods: int, *, is_waiting: bool) -> Scale:
     """Return the taker's scale. While it waits for room, its autoscaler must not ask early."""
     if is_waiting and (_is_under_quota(size) or (split.has_no_spare and split.room is not None)):
-        return Scale(max(pods, taker.placed), is_capped=True)
+        return Scale(max(pods, min(taker.placed, taker.desired)), is_capped=True)
     return Scale(pods)
 
 

@@ -25,18 +25,6 @@ _CONSENT = Wait(
 )
 
 
-def is_all_that_fits(split: Split, size: Size) -> bool:
-    """Return whether the service has one pod, and no room for more that its autoscaler wants.
-
-    That is usual after an outage, whose waiting requests all arrive at once. A larger need would
-    make the rollout wait for a second pod that cannot come.
-    """
-    stable = split.stable
-    has_begun = split.served or split.canary.placed or size.handover
-    is_alone = stable.minimum <= 1 and stable.placed == 1 and not has_begun
-    return split.has_no_spare and is_alone and bool(stable.shortage and stable.shortage.lacks_room)
-
-
 def stop_stable(size: Size, now: datetime) -> Size:
     """Give the stable version's pod to the canary."""
     handover = Handover(0, capped_until=now + STOP_TIME)
@@ -48,6 +36,15 @@ def restart_stable(size: Size, now: datetime) -> Size:
     """Give it back."""
     handover = Handover(0, is_canary=True, capped_until=now + STOP_TIME)
     return replace(size, exchange_at=None, handover=handover, outage_since=size.outage_since or now)
+
+
+def end_if_grown(split: Split, size: Size) -> Size:
+    """Let a canary that has grown to several pods give them back one by one, with no outage."""
+    pods = split.canary.ready
+    is_returning = size.is_stable_stopped and split.is_returning and split.is_gradual
+    if is_returning and split.stable.limit(pods) > 1:
+        return replace(size, needed=pods, measured=pods, handover=None)
+    return size
 
 
 def decide(split: Split, size: Size, now: datetime) -> Sizing:
@@ -85,6 +82,7 @@ def _run_canary(split: Split, size: Size, now: datetime) -> Sizing:
     if split.is_returning and not split.weight:
         return Sizing(split.served, size, STOPPED, wait=_CONSENT)
     size = replace(size, outage_since=None if split.served else size.outage_since or now)
+    size = replace(size, most_pods=min(canary.placed, canary.desired))
     if due := _wait_for_room(size, split.stable.placed + split.retired, canary.ready, now):
         wait = Wait(Reason.DRAINING, "the earlier pod to stop and make room")
         return Sizing(0, size, STOPPED, STOPPED, wait, due)
@@ -95,12 +93,14 @@ def _run_canary(split: Split, size: Size, now: datetime) -> Sizing:
 
 
 def _run_stable(split: Split, size: Size, now: datetime) -> Sizing:
-    """Waiting requests would make its autoscaler ask for more pods than there is room for."""
+    """Waiting requests would make its autoscaler ask for more pods than the canary had room for."""
     stable = split.stable
+    if stable.shortage:
+        size = replace(size, most_pods=stable.placed)
     due = _wait_for_room(size, split.canary.placed + split.retired, stable.placed, now)
     subject = "the stable version to start again"
     wait = Wait(Reason.STABLE, f"{subject}: {stable.shortage}" if stable.shortage else subject)
-    scale = STOPPED if due else Scale(1, is_capped=True)
+    scale = STOPPED if due else Scale(max(stable.limit(size.most_pods), 1), is_capped=True)
     return _prepare(split, Sizing(0, size, scale, STOPPED, wait, due))
 
 

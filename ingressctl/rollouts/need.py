@@ -5,7 +5,7 @@ An autoscaler that wants 5 pods for 50% of the traffic shows that all of it take
 While traffic moves, the need only rises, because the rollout's own minima hide a falling load. It
 takes the lower figure, since every version with traffic keeps its autoscaler, which corrects that.
 In a rest both autoscalers are free, so the need takes the higher figure, in both directions.
-Lack of room never lowers it, except where `last_pod` applies.
+Lack of room never lowers it, except with `maxSurge: 0` (`exchange.limit_need`).
 """
 
 from __future__ import annotations
@@ -23,12 +23,16 @@ def measure(split: Split, size: Size, now: datetime, *, is_resting: bool) -> Siz
     stable = split.stable
     measured = max(size.measured, _read_stable(split, size, is_resting=is_resting))
     needed = max(size.needed, measured, _read_canary(split, size, is_resting=is_resting))
-    if is_resting and stable.desired > stable.floor and split.served < FULL_PERCENT:
+    needed = max(needed, _read_both(split, size))
+    is_stable_free = is_resting and stable.desired > stable.floor and not split.is_returning
+    if is_stable_free and split.served < FULL_PERCENT:
         measured = _count_most(stable, FULL_PERCENT - split.served)
     if not split.is_open:  # a slow canary must not delay its own rollback
         needed = measured
-    if is_resting or not split.can_scale:
-        needed = min((needed, *_list_upper_limits(split, size, now)))
+    if is_resting and _was_capped(split, size, now):
+        needed = min(needed, size.needed)  # no autoscaler could show that it is too high
+    elif is_resting or not split.can_scale:
+        needed = min((needed, *_list_upper_limits(split, size)))
     needed = stable.limit(max(needed, stable.minimum, 1))
     if split.served:
         return replace(size, needed=needed, measured=min(measured, needed))
@@ -62,11 +66,29 @@ def _read_canary(split: Split, size: Size, *, is_resting: bool) -> int:
     return _extrapolate(split, canary, split.served, is_resting=is_resting)
 
 
+def _read_both(split: Split, size: Size) -> int:
+    """Read an exchange in which both autoscalers hold more ready pods than their minima.
+
+    One of those pods is rounding. The others exist, so this need leaves the exchange a spare pod.
+    """
+    handover = size.handover
+    if not (handover and handover.freed_at and split.follows_share) or handover.is_canary:
+        return 0
+    stable, canary = (min(pool.ready, pool.desired) for pool in (split.stable, split.canary))
+    return stable + canary - 1 if stable > handover.pods and canary > size.wanted else 0
+
+
 def _extrapolate(split: Split, pool: Pool, share: int, *, is_resting: bool) -> int:
-    """Return the pods for all traffic. From a small share, one burst would multiply."""
+    """Return the pods for all traffic.
+
+    From a small share, one burst would multiply. So would a request for pods that do not exist,
+    which may be left from an earlier minimum.
+    """
     if not split.follows_share or 2 * share < FULL_PERCENT:
         return pool.desired
-    return _count_most(pool, share) if is_resting else _count_fewest(pool, share)
+    existing = replace(pool, desired=min(pool.desired, pool.placed))
+    count = _count_most if is_resting else _count_fewest
+    return max(count(existing, share), pool.desired)
 
 
 def _count_fewest(pool: Pool, share: int) -> int:
@@ -77,11 +99,14 @@ def _count_most(pool: Pool, share: int) -> int:
     return divide_up(pool.desired * FULL_PERCENT, share)
 
 
-def _list_upper_limits(split: Split, size: Size, now: datetime) -> list[int]:
+def _was_capped(split: Split, size: Size, now: datetime) -> bool:
+    """An autoscaler shows the load only one window after its cap has ended."""
+    end = size.handover.capped_until if size.handover else None
+    return end is not None and now < end + split.window
+
+
+def _list_upper_limits(split: Split, size: Size) -> list[int]:
     """Return the most pods that all traffic can take, by each autoscaler that is free to ask."""
-    handover = size.handover
-    if handover and handover.capped_until and now < handover.capped_until:
-        return []
     stable_share = FULL_PERCENT - split.served
     versions = ((split.stable, stable_share), (split.canary, split.served))
     limits = [

@@ -87,6 +87,7 @@ def _is_exchanging_last_pod(split: Split, size: Size) -> bool:
 
 def _observe(split: Split, size: Size, now: datetime) -> Size:
     """Bring the stored size up to date: its clock, the need, the pods, and the exchange."""
+    size = last_pod.end_if_grown(split, size)
     if _is_exchanging_last_pod(split, size):
         return size  # requests that wait for a pod say nothing about the load
     size = _restart_clocks(split, size, now)
@@ -94,8 +95,7 @@ def _observe(split: Split, size: Size, now: datetime) -> Size:
         is_relearned = size.lowered_at is not None and now >= size.lowered_at + split.window
         size = replace(size, lowered_at=None) if is_relearned else size
         size = need.measure(split, size, now, is_resting=is_relearned or _is_resting(size, now))
-        if last_pod.is_all_that_fits(split, size):
-            size = replace(exchange.end(size), needed=1, measured=0, initial=1)
+        size = exchange.limit_need(split, size)
     canary_need = split.canary.limit(max(size.needed, split.canary.minimum))
     wanted = count_part(canary_need, max(split.weight, split.served))
     size = replace(
@@ -141,7 +141,8 @@ def _surge(split: Split, size: Size) -> Sizing:
     """Keep the stable version for a rollback. What it has given up stays so, to spare the room."""
     stable, whole = split.stable, need.count_stable_need(split, size)
     for_its_share = count_part(whole, FULL_PERCENT - split.moved)
-    kept = max(min(whole, stable.desired), for_its_share, stable.minimum)
+    held = min(stable.desired, stable.placed) if stable.shortage else stable.desired
+    kept = max(min(whole, held), for_its_share, stable.minimum)
     if split.is_promoting:  # it is about to go, so raised bounds are only for the new version
         kept = min(kept, stable.desired)
     elif exchange.is_forbidden(split, size):
@@ -211,13 +212,16 @@ def _unblock(split: Split, result: Sizing) -> Sizing:
     if result.share <= split.served and not is_promoted:
         return result
     share = min(result.share, split.served)
-    if split.stable.is_blocking:
-        result = replace(result, share=share, stable=Scale(split.stable.placed, is_capped=True))
-    withdrawn = Scale(split.canary.placed, is_capped=True)
-    if split.canary.is_blocking:
-        return replace(result, share=share, canary=withdrawn)
+    stable, canary = (Scale(pool.placed, is_capped=True) for pool in (split.stable, split.canary))
     if split.room == 0 and result.share > split.served:  # the next request would block it again
-        return replace(result, canary=withdrawn)
+        result = replace(result, canary=canary)
+        pods = min(split.stable.placed, split.stable.desired)
+        if pods and not (result.stable and result.stable.is_capped and result.stable.pods <= pods):
+            result = replace(result, stable=Scale(pods, is_capped=True))
+    if split.stable.is_blocking:
+        result = replace(result, share=share, stable=stable)
+    if split.canary.is_blocking:
+        result = replace(result, share=share, canary=canary)
     return result
 
 
@@ -300,6 +304,7 @@ def _complete(split: Split, result: Sizing, now: datetime) -> Sizing:
         result.due,
         size.release_at,
         handover and handover.capped_until,
+        handover and handover.capped_until and handover.capped_until + split.window,
         size.lowered_at,
         size.lowered_at and size.lowered_at + split.window,
         *(start + LONG_WAIT for start in waits if start),

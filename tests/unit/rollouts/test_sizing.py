@@ -7,7 +7,7 @@ import msgspec
 import pytest
 
 from ingressctl.api.kserve.rollout_plans import Surge
-from ingressctl.api.kserve.rollout_sizes import STOPPED, Exchange, Scale, Size
+from ingressctl.api.kserve.rollout_sizes import STOPPED, Basis, Exchange, Handover, Scale, Size
 from ingressctl.api.kserve.rollout_waits import LONG_WAIT, Lack, Shortage
 from ingressctl.api.records import replace
 from ingressctl.rollouts import exchange, last_pod, sizing
@@ -119,7 +119,9 @@ class TestNeed:
         fields = {"stored": FOUR, "follows_share": follows_share}
         assert decide(running(5), running(2), weight=50, served=50, **fields).size.needed == needed
 
-    @pytest.mark.parametrize(("placed", "desired", "needed"), [(2, 3, 3), (3, 3, 5), (2, 4, 7)])
+    @pytest.mark.parametrize(
+        ("placed", "desired", "needed"), [(2, 3, 3), (3, 3, 5), (2, 4, 4), (4, 4, 7)]
+    )
     def test_one_more_pod_raises_it_only_if_that_has_room(self, placed, desired, needed):
         canary, stored = running(2, placed=placed, desired=desired, floor=2), Size(3, 3, wanted=2)
         assert decide(running(3), canary, weight=50, served=50, stored=stored).size.needed == needed
@@ -152,7 +154,7 @@ class TestRest:
         assert (summarize(freed), freed.size.needed) == (Asked(share=50, stable=1, canary=1), 6)
         night = decide(running(2), running(2), stored=freed.size, seconds=LATE, **self.FIELDS)
         assert night.size.needed == 4
-        pools = running(2, desired=4), running(2, desired=4)
+        pools = running(2, placed=4, desired=4), running(2, placed=4, desired=4)
         assert decide(*pools, stored=night.size, seconds=LATE, **self.FIELDS).size.needed == 8
 
     def test_with_a_surge_of_100_percent_the_stable_version_keeps_the_need(self):
@@ -375,9 +377,28 @@ class TestNoSpare:
         ],
     )
     def test_of_several_pods_one_goes_first(self, stable, canary, served, expected):
-        fields = {"weight": 100, "served": served, "stored": FOUR, "max_surge": NO_SPARE}
-        result = decide(running(stable), running(canary, floor=4), **fields)
+        fields = {"weight": 100, "served": served, "max_surge": NO_SPARE}
+        stored = replace(FOUR, most_pods=4)
+        result = decide(running(stable), running(canary, floor=4), stored=stored, **fields)
         assert (summarize(result), result.size.outage_since) == (expected, NOW)
+
+    def test_one_goes_although_the_autoscaler_wants_more_than_fit(self):
+        stable = running(3, desired=12, shortage=QUOTA)
+        result = decide(stable, running(0), weight=100, served=0, max_surge=NO_SPARE)
+        assert (result.size.needed, result.stable) == (3, Scale(2, is_capped=True))
+
+    def test_a_rest_does_not_take_the_capped_size_for_the_need(self):
+        fields = {"weight": 0, "served": 0, "max_surge": NO_SPARE}
+        handover = Handover(3, freed_at=NOW, capped_until=NOW)
+        stored = replace(
+            EXCHANGING, most_pods=4, handover=handover, release_at=NOW, basis=Basis(0, 0, 1, True)
+        )
+        assert decide(running(3), running(0, placed=1), stored=stored, **fields).size.needed == 4
+
+    def test_a_canary_that_has_grown_from_the_only_pod_returns_its_pods_one_by_one(self):
+        fields = {"weight": 0, "served": 100, "is_open": False, "max_surge": NO_SPARE}
+        result = decide(running(0), running(4), stored=last_pod.stop_stable(Size(1), NOW), **fields)
+        assert summarize(result) == Asked(share=100, stable=1, canary=3)
 
     @pytest.mark.parametrize("may_stop", [True, False])
     def test_an_only_pod_stops_only_for_its_owner(self, may_stop):

@@ -106,6 +106,10 @@ class Pods:
     def is_quota_full(self):
         return self.count_created() >= self._quota
 
+    @property
+    def room(self):
+        return min(self._quota, self._nodes)
+
     def list_all(self, version=None):
         every = (pods for found in self._sets.values() for pods in found)
         return [pods for pods in every if version in (None, pods.program.version)]
@@ -231,7 +235,7 @@ class Pods:
             is_updated = current[0].is_ready and all(
                 pods.is_ready or pods.lacks for pods in current
             )
-            self._sets[ref] = kept = current if is_updated else [*old, *current]
+            self._sets[ref] = kept = current if is_updated else [*old[:size], *current]
             for pods in current:
                 self._place(pods)
         for pods in before:
@@ -351,7 +355,9 @@ class Pods:
 
     def _terminate_slowly(self, pods):
         def store(*finalizers):
-            self._api.put(pod_objects.build_pod(pods, finalizers=list(finalizers)))
+            metadata = self._api.objects.get(pods.ref, {}).get("metadata", {})
+            deletion = {key: metadata[key] for key in metadata.keys() & {"deletionTimestamp"}}
+            self._api.put(pod_objects.build_pod(pods, finalizers=list(finalizers), **deletion))
             self._api.remove(pods.ref)
 
         store("example.com/pre-stop")

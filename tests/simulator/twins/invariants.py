@@ -47,14 +47,14 @@ def compare(planned, twin):
         streak = 0
         for tick in range(len(planned.samples)):
             problem = find_problem(planned, twin, tick)
-            streak = streak + 1 if problem else 0
+            streak = streak + 1 if problem and not excuses.is_left_to_knative(planned, tick) else 0
             if streak > ticks:
                 raise _build_error(invariant, problem, planned, twin, tick)
     last = len(planned.samples) - 1
     extra = planned.samples[last].created - twin.samples[last].created
-    if extra > excuses.count_final_pods(planned) and not excuses.has_slower_model(
-        planned, twin, last
-    ):
+    is_slower = excuses.has_slower_model(planned, twin, last)
+    is_excused = is_slower or excuses.is_left_to_knative(planned, last)
+    if extra > excuses.count_final_pods(planned, twin) and not is_excused:
         problem = f"{extra} more pods are left"
         raise _build_error("it ends with no more pods", problem, planned, twin, last)
 
@@ -69,6 +69,7 @@ def _find_lack(planned, twin, tick):
         return ""
     ticks = LAG_TICKS + excuses.count_head_start(twin, tick)
     more = lack - max(sample.lack for sample in _list_recent(twin, tick, ticks))
+    more -= excuses.count_above_room(twin, tick)
     return f"{more:.1f} more pods are missing" if more > excuses.count_lack(planned, tick) else ""
 
 
@@ -76,10 +77,11 @@ def _find_ignored_bound(planned, twin, tick):
     sample, bounds = planned.samples[tick], planned.moments[tick].bounds
     if bounds["minReplicas"] <= sample.ready and sample.largest <= bounds["maxReplicas"]:
         return ""
-    recent = _list_recent(twin, tick)
+    recent = _list_recent(twin, tick, LAG_TICKS + excuses.count_head_start(twin, tick))
     if sample.largest > max(bounds["maxReplicas"], *(item.largest for item in recent)):
-        return "" if excuses.is_sized_by_kserve(planned) else "a version exceeds maxReplicas"
+        return "" if excuses.may_exceed_maximum(planned, tick) else "a version exceeds maxReplicas"
     missing = min(bounds["minReplicas"], *(item.ready for item in recent)) - sample.ready
+    missing -= excuses.count_above_room(twin, tick)
     is_excused = missing <= excuses.count_below_minimum(planned, tick)
     return "" if is_excused else "fewer than minReplicas pods serve"
 
@@ -90,8 +92,8 @@ def _find_surplus(planned, twin, tick):
         return ""
     ticks = max(excuses.count_remembered_ticks(planned, tick), 2 * LAG_TICKS)
     most = max(sample.created for sample in _list_recent(twin, tick, ticks))
-    minimum = planned.moments[tick].bounds["minReplicas"]  # KServe may not have applied it yet
-    allowed = 2 * max(most, minimum, 1) + excuses.count_surplus(planned, tick)
+    asked = excuses.count_asked(planned, tick)
+    allowed = 2 * max(most, asked, 1) + excuses.count_surplus(planned, tick)
     return f"{created} pods against {most}" if created > allowed else ""
 
 

@@ -10,9 +10,10 @@ from tests.simulator.twins.histories import Event, History
 
 SOAK_HISTORIES = int(os.environ.get("INGRESSCTL_TWIN_HISTORIES", "2000"))
 FIRST_SEED = int(os.environ.get("INGRESSCTL_TWIN_SEED", "0"))
+FOUND_FAULTS = (275, 280, 329, 410, 904, 1087, 1101, 1145, 1166, 1270, 1300, 1387, 1580, 1618, 1886)
 
 
-@pytest.mark.parametrize("seed", tiers.sample(range(100), 12))
+@pytest.mark.parametrize("seed", tiers.sample((*range(100), *FOUND_FAULTS), 12))
 def test_a_sample_of_histories(seed):
     invariants.run(histories.draw(seed))
 
@@ -29,6 +30,22 @@ def test_the_owner_scales_up_during_a_step(setup):
     six = {"minReplicas": 6, "maxReplicas": 6}
     events = [Event(10, "model", "good"), Event(100, "bounds", six), Event(160, "load", 4)]
     invariants.run(History(setup, 2, {"minReplicas": 2, "maxReplicas": 2}, plan, events))
+
+
+@pytest.mark.parametrize("setup", tiers.sample(["beside-Knative", "alone-Knative"]))
+@pytest.mark.parametrize(("surge", "quota"), tiers.sample([({}, 6), ({"maxSurge": 0}, 5)]))
+def test_a_new_model_overtakes_an_accepted_edit_in_its_exchange(setup, surge, quota):
+    plan, five = {"steps": [{"weight": 100, "pause": "3m"}], **surge}, {"minReplicas": 5}
+    edit = Event(10, "bounds", five | {"maxReplicas": 6})
+    events = [Event(0, "room", {"quota": quota}), edit, Event(170, "model", "good")]
+    bounds = five | {"maxReplicas": 5}
+    invariants.run(History(setup, 5, bounds, plan, events, load_seconds=40, stop_seconds=30))
+
+
+def test_a_promotion_that_brings_the_next_canary_waits_for_a_stopped_predictor():
+    plan, bounds = {"steps": [{"weight": 100}], "maxSurge": 0}, {"minReplicas": 4, "maxReplicas": 4}
+    events = [Event(10, "model", "good"), Event(1300, "model", "good")]
+    invariants.run(History("alone-Standard", 4, bounds, plan, events, load_seconds=200))
 
 
 def test_the_load_rises_while_a_canary_has_all_traffic():

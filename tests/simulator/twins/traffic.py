@@ -27,6 +27,9 @@ class Sample(NamedTuple):
     """The size that the largest of those Deployments asks for."""
     created: int
     """The pods of all versions, apart from those that terminate."""
+    running: int
+    room: float
+    """The pods of all versions that have a node, and how many the quota and the nodes allow."""
     is_slow: bool
     is_ready: bool
     is_quota_full: bool
@@ -79,6 +82,8 @@ class Traffic:
             ready=sum(ready[ref] for ref in serving),
             largest=max(map(pods.count_replicas, serving), default=0),
             created=pods.count_created() - len(pods.terminating),
+            running=sum(not item.lacks for item in every),
+            room=pods.room,
             is_slow=any(SLOW in versions[ref] for ref in serving),
             is_ready=conditions.get_status(self._team.stored["status"], "Ready") == "True",
             is_quota_full=pods.is_quota_full,

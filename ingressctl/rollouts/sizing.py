@@ -211,18 +211,23 @@ def _unblock(split: Split, result: Sizing) -> Sizing:
     is_promoted = split.is_promoting and result.share == split.weight
     if result.share <= split.served and not is_promoted:
         return result
-    share = min(result.share, split.served)
-    stable, canary = (Scale(pool.placed, is_capped=True) for pool in (split.stable, split.canary))
-    if split.room == 0 and result.share > split.served:  # the next request would block it again
-        result = replace(result, canary=canary)
-        pods = min(split.stable.placed, split.stable.desired)
-        if pods and not (result.stable and result.stable.is_capped and result.stable.pods <= pods):
-            result = replace(result, stable=Scale(pods, is_capped=True))
-    if split.stable.is_blocking:
-        result = replace(result, share=share, stable=stable)
-    if split.canary.is_blocking:
-        result = replace(result, share=share, canary=canary)
+    stable, canary = split.stable, split.canary
+    is_full = split.room == 0 and result.share > split.served  # the next request would block it
+    if canary.is_blocking or is_full:
+        result = replace(result, canary=Scale(canary.placed, is_capped=True))
+    if stable.is_blocking:
+        result = replace(result, stable=Scale(stable.placed, is_capped=True))
+    elif is_full:
+        result = replace(result, stable=_cap(result.stable, min(stable.placed, stable.desired)))
+    if stable.is_blocking or canary.is_blocking:
+        return replace(result, share=min(result.share, split.served))
     return result
+
+
+def _cap(scale: Scale | None, pods: int) -> Scale | None:
+    """Keep a version at the pods that it has, unless it has none or is giving one up."""
+    is_lower = scale and scale.is_capped and scale.pods <= pods
+    return scale if is_lower or not pods else Scale(pods, is_capped=True)
 
 
 def _return(split: Split, size: Size, now: datetime) -> Sizing:

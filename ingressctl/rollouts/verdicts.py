@@ -22,7 +22,8 @@ and gates: from held to the first step, from step to step, and from there to Suc
 RolledBack. The record then has the model as accepted or rejected. Only an edit leaves those
 two states: another model, another `attempt`, a `skip`, or a further step in the plan. For a
 model that never started, any edit of its spec does. A runtime's edit makes another model, but
-ends a rejection only if the runtime was what had changed last.
+ends a rejection only if the runtime was what had changed last. With `maxSurge: 0`, an edit that
+keeps an accepted model has that single step too, because only a rollout frees a pod for it.
 """
 
 from __future__ import annotations

@@ -31,6 +31,10 @@ METRICS = {
 }
 
 
+class WriteLoopError(ViolationError):
+    pass
+
+
 class Moment(NamedTuple):
     """What the invariants and their excuses need beside a sample."""
 
@@ -163,8 +167,8 @@ class Run:
             len(self.cluster.api.writes) - self._writes,
             len(self.cluster.api.writes),
         )
-        if self.has_plan and writes > MAX_WRITES_PER_TICK:
-            raise ViolationError("no write loop", f"{self.cluster.api.writes[-8:]}: {progress}")
+        if writes > MAX_WRITES_PER_TICK:
+            raise WriteLoopError("no write loop", f"{self.cluster.api.writes[-8:]}: {progress}")
         version = team.canary or team.predictor
         if self.has_plan and progress and progress.share and progress.is_open:
             since = self._has_traffic_since.setdefault(version, self.seconds)

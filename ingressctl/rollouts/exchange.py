@@ -48,10 +48,10 @@ def limit_need(split: Split, size: Size) -> Size:
         return size
     size = replace(size, most_pods=max(size.most_pods, stable.placed + canary.placed))
     has_canary = split.served or canary.placed
-    if not (has_canary or size.handover or stable.shortage):
-        return size  # the missing pods may be on their way
-    needed = min(size.needed, max(size.most_pods, stable.minimum, 1))
-    if needed == 1 and not has_canary:
+    is_growing = not (has_canary or size.handover or stable.shortage)  # more pods may yet fit
+    limit = size.needed if is_growing else max(size.most_pods, stable.minimum, 1)
+    needed = min(size.needed, limit)
+    if needed == 1 and not has_canary:  # `last_pod` takes over, also from an earlier exchange
         return replace(end(size), needed=1, measured=0, initial=1)
     measured, initial = min(size.measured, needed), min(size.initial, needed)
     return replace(size, needed=needed, measured=measured, initial=initial)
@@ -104,7 +104,8 @@ def _find_cause(split: Split, size: Size, now: datetime) -> Exchange | None:
         return None  # without a first pod, nothing can move
     spare = max(_count_placed(split, size) - size.needed, 1)
     if shortage and _find_lack(split, size) is Lack.QUOTA:
-        return Exchange(shortage.message, spare, false_room=split.room)
+        cause = shortage.message.partition(", requested: ")[0]  # its figures would grow stale
+        return Exchange(cause, spare, false_room=split.room)
     if shortage and size.unschedulable_since:
         # An exchange that the plan has started need not wait for the rest of its `maxSurge`.
         is_below_plan = size.exchange_at and spare < _count_planned_spare(split, size)

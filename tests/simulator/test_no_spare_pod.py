@@ -217,12 +217,12 @@ def test_an_edited_runtime_stops_no_pod_until_the_owner_raises_attempt(team, mom
 
 @pytest.mark.parametrize("setup", KNATIVE_SETUPS)
 @pytest.mark.parametrize("fields", tiers.sample([{"timeout": 90}, {"minReplicas": 0}]))
-@pytest.mark.parametrize("serving", tiers.sample(["v1", "v2"]))
-def test_an_edit_that_keeps_the_model_gets_the_pod_too(team, fields, serving):
+@pytest.mark.parametrize(("serving", "seconds"), tiers.sample([("v2", 20), ("v2", 300), ("v1", 0)]))
+def test_an_edit_that_keeps_the_model_gets_the_pod_too(team, fields, serving, seconds):
     if serving == "v2":
         team.propose()
         team.reach("Succeeded")
-        team.cluster.run(300)
+        team.cluster.run(seconds)
     (before,) = team.cluster.pods.list_all()
     team.fields |= fields
     assert "IC7227" in team.commit()

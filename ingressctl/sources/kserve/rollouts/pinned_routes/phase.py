@@ -154,6 +154,8 @@ def _decide(
     progress = decision.decide_observed(
         scope, plan, canary.name, past, latest.model, is_stable=latest.name == canary.stable.name
     )
+    if not canary.is_written and canary.pin.source == canary.source:
+        progress = replace(progress, changed_runtime="")  # the pending edit keeps the model
     progress = decision.apply_checks(scope, plan, progress, obstacle)
     progress = next_stable.inherit(scope, progress, stored)
     if latest.name and progress.shortcut == "Accepted" and progress.phase == "Progressing":

@@ -5,6 +5,7 @@ import pytest
 from ingressctl.api.kserve.inferenceservices import STOP_ANNOTATION
 from ingressctl.api.kserve.rollout_pins import PREVIOUS_FIELD, STABLE_FIELD
 from ingressctl.core.kinds import KNATIVE_REVISION
+from ingressctl.sources.kserve.checks import canary_sizes
 from tests import tiers
 from tests.simulator.comparisons import WRONG
 from tests.simulator.kserve import rollouts
@@ -145,6 +146,8 @@ def test_a_rollout_halts_while_kserve_is_stopped(team):
     team.predictor, team.allowed = "v2", {"v1", "v2"}
     team.commit()
     team.run_until(lambda: "IC7218" in team.progress.message, "the rollout does not halt")
+    (finding,) = canary_sizes.check_wait(team.stored, team.cluster.api.now())
+    assert (finding.code, "has halted" in finding.message) == ("IC7218", False)
     writes = len(team.cluster.api.writes)
     team.cluster.run(300)
     assert team.progress.phase == "Progressing"

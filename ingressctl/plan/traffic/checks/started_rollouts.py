@@ -7,6 +7,7 @@ from collections.abc import Iterator
 from ingressctl.api.kserve import rollouts
 from ingressctl.api.kserve.rollout_waits import Reason
 from ingressctl.api.kserve.rollouts import Progress
+from ingressctl.api.traffic import FULL_PERCENT
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Snapshot
 from ingressctl.finding_codes import codes
@@ -28,6 +29,8 @@ def check(before: Snapshot, after: Simulation) -> Iterator[Finding]:
         if previous and previous.has_same_model(progress) and not _is_retried(previous, progress):
             continue
         steps = ", ".join(f"{item.weight}%" for item in plan.steps)
+        if plan.max_surge and plan.max_surge.is_zero and plan.steps[0].weight < FULL_PERCENT:
+            steps += ", or with an only pod all,"
         condition = "if its answers agree, " if plan.compare else ""
         yield Finding.of(
             codes.ROLLOUT_STARTS,

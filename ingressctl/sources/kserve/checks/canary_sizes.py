@@ -20,11 +20,15 @@ from ingressctl.core.snapshot import Reader
 from ingressctl.finding_codes import codes
 from ingressctl.rollouts.pools import divide_up
 from ingressctl.sources.kserve.rollouts import pod_pools, scopes
+from ingressctl.sources.kserve.rollouts.pinned_routes import halts
 
 
 def check_wait(obj: Raw, now: datetime | None) -> Iterator[Finding]:
-    """Report a long wait for pods. Only the controller's own progress can show one."""
+    """Report a long wait for pods, KServe or Knative. Only the controller's progress shows one."""
     progress = rollouts.read_progress(obj)
+    if progress and progress.kserve and progress.kserve.is_halted:
+        action = progress.message.removeprefix("waiting for ").partition(halts.NOTICE)[0]
+        yield halts.report(obj, progress.wait, action)
     if progress and progress.short_since and now and now > progress.short_since + LONG_WAIT:
         yield Finding.of(
             codes.ROLLOUT_LACKS_PODS,

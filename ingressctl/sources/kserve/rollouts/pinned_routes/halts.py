@@ -7,7 +7,7 @@ from datetime import datetime, timedelta
 from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.kserve.rollout_waits import Lack, Reason, Shortage, Wait
 from ingressctl.api.kserve.rollouts import PLAN_PATH, Progress
-from ingressctl.api.refs import Raw, ref_of
+from ingressctl.api.refs import Raw, annotations_of, ref_of
 from ingressctl.core.drift import managed_fields
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.status import conditions
@@ -18,6 +18,7 @@ from ingressctl.sources.kserve.rollouts import pod_pools, quotas
 from ingressctl.sources.kserve.rollouts.knative import revision_state
 from ingressctl.sources.kserve.rollouts.pinned_routes.revisions import Component
 
+NOTICE = f"; the rollout has halted ({codes.KSERVE_IGNORES_ROLLOUT})"
 RESPONSE_TIME = timedelta(minutes=2)
 """How long a service may go without an edit or progress before its rollout counts as halted."""
 
@@ -70,18 +71,14 @@ def check(
     if remaining > timedelta(0) and not stored.kserve.is_halted:
         scope.reader.requeue_after(remaining.total_seconds())
         return None
-    remedy = (
-        f"check that {wait.reason}'s controller runs, and read its log and the service's Events"
-    )
-    if (
-        wait.reason == Reason.KSERVE
-        and scope.service.annotations.get(DISABLE_AUTO_UPDATE) == "true"
-    ):
+    return report(obj, wait.reason, wait.subject)
+
+
+def report(obj: Raw, controller: str, action: str) -> Finding:
+    """Return the finding for a controller that has not taken an action."""
+    remedy = f"check that {controller}'s controller runs, and read its log and the service's Events"
+    if controller == Reason.KSERVE and annotations_of(obj).get(DISABLE_AUTO_UPDATE) == "true":
         remedy = f"remove the annotation {DISABLE_AUTO_UPDATE}"
     return Finding.of(
-        codes.KSERVE_IGNORES_ROLLOUT,
-        ref_of(obj),
-        path=PLAN_PATH,
-        action=wait.subject,
-        remedy=remedy,
+        codes.KSERVE_IGNORES_ROLLOUT, ref_of(obj), path=PLAN_PATH, action=action, remedy=remedy
     )

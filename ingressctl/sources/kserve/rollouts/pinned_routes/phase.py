@@ -96,7 +96,7 @@ def _roll_out(scope: ServiceScope, plan: Plan, outcome: Outcome, now: datetime) 
         state = replace(state, is_stable_down=True)  # the fix waits for the model
     state = comparison.add_job(scope, gate_metrics.add_series(scope, state, outcome, obstacle))
     if state.wait and (halt := halts.check(scope, state.wait, stored, now)):
-        subject = f"{state.wait.subject}; the rollout has halted ({halt.code})"
+        subject = state.wait.subject + halts.NOTICE
         state = replace(state, wait=state.wait._replace(subject=subject))
         outcome = acceptance.warn(outcome, "RolloutHalted", halt)
         observed = replace(observed, is_halted=True)

@@ -144,7 +144,7 @@ def _surge(split: Split, size: Size) -> Sizing:
     held = min(stable.desired, stable.placed) if stable.shortage else stable.desired
     kept = max(min(whole, held), for_its_share, stable.minimum)
     if split.is_promoting:  # it is about to go, so raised bounds are only for the new version
-        kept = min(kept, stable.desired)
+        kept = min(kept, stable.desired, stable.ready)  # `desired` alone echoes the last minimum
     elif exchange.is_forbidden(split, size):
         kept = whole
     asked = exchange.limit_growth(split, size, size.wanted, split.canary, stable.placed)

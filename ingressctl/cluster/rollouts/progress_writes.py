@@ -13,10 +13,9 @@ from ingressctl.api.kserve.rollouts import Progress, RolloutState
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.core.results.outcome import Event
-from ingressctl.core.status import conditions, route_status
+from ingressctl.core.status import conditions, outage_events, route_status
 from ingressctl.reconcile.pipeline import ReconcileResult
 from ingressctl.reconcile.writes.planner import WritePlan
-from ingressctl.rollouts import outage_events
 
 _TOPIC = "Rollout"
 

@@ -147,7 +147,7 @@ def test_a_rollout_halts_while_kserve_is_stopped(team):
     team.commit()
     team.run_until(lambda: "IC7218" in team.progress.message, "the rollout does not halt")
     (finding,) = canary_sizes.check_wait(team.stored, team.cluster.api.now())
-    assert (finding.code, "has halted" in finding.message) == ("IC7218", False)
+    assert (finding.code, "has halted" in dict(finding.args)["action"]) == ("IC7218", False)
     writes = len(team.cluster.api.writes)
     team.cluster.run(300)
     assert team.progress.phase == "Progressing"

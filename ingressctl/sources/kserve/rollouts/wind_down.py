@@ -12,7 +12,7 @@ from ingressctl.api.kserve.rollouts import NO_ROLLOUT, Progress, read_progress
 from ingressctl.api.records import replace
 from ingressctl.api.traffic import FULL_PERCENT
 from ingressctl.core.results.outcome import Outcome
-from ingressctl.rollouts import outage_events
+from ingressctl.core.status import outage_events
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
 from ingressctl.sources.kserve.rollouts.deployments import sizes
 from ingressctl.sources.kserve.rollouts.knative import (

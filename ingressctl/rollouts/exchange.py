@@ -46,13 +46,13 @@ def limit_need(split: Split, size: Size) -> Size:
     stable, canary = split.stable, split.canary
     if not split.has_no_spare:
         return size
-    size = replace(size, most_pods=max(size.most_pods, stable.placed + canary.placed))
+    size = replace(size, fitting_pods=max(size.fitting_pods, stable.placed + canary.placed))
     has_canary = split.served or canary.placed
     is_growing = not (has_canary or size.handover or stable.shortage)  # more pods may yet fit
-    limit = size.needed if is_growing else max(size.most_pods, stable.minimum, 1)
+    limit = size.needed if is_growing else max(size.fitting_pods, stable.minimum, 1)
     needed = min(size.needed, limit)
     if needed == 1 and not has_canary:  # `last_pod` takes over, also from an earlier exchange
-        return replace(end(size), needed=1, measured=0, initial=1)
+        return replace(_end(size), needed=1, measured=0, initial=1)
     measured, initial = min(size.measured, needed), min(size.initial, needed)
     return replace(size, needed=needed, measured=measured, initial=initial)
 
@@ -60,21 +60,21 @@ def limit_need(split: Split, size: Size) -> Size:
 def update(split: Split, size: Size, now: datetime) -> Size:
     """Start an exchange that is due, or end one whose cause has gone."""
     if not _is_possible(split, size):
-        return replace(end(size), unschedulable_since=None)
+        return replace(_end(size), unschedulable_since=None)
     size = _time_pending_pods(split, size, now)
     if split.is_returning:
         return size
     if exchange := _find_cause(split, size, now):
         started = size.exchange_at or now
         return replace(size, exchange_at=started, exchange=exchange, unschedulable_since=None)
-    return end(size) if size.exchange_at and _has_room_again(split, size) else size
+    return _end(size) if size.exchange_at and _has_room_again(split, size) else size
 
 
 def _is_possible(split: Split, size: Size) -> bool:
     return split.can_scale and not (split.is_atomic or is_forbidden(split, size))
 
 
-def end(size: Size) -> Size:
+def _end(size: Size) -> Size:
     """Return the size without an exchange."""
     handover = size.handover if size.handover and size.handover.is_canary else None
     return replace(size, exchange_at=None, exchange=Exchange(), handover=handover)

@@ -82,7 +82,7 @@ def _run_canary(split: Split, size: Size, now: datetime) -> Sizing:
     if split.is_returning and not split.weight:
         return Sizing(split.served, size, STOPPED, wait=_CONSENT)
     size = replace(size, outage_since=None if split.served else size.outage_since or now)
-    size = replace(size, most_pods=min(canary.placed, canary.desired))
+    size = replace(size, fitting_pods=min(canary.placed, canary.desired))
     if due := _wait_for_room(size, split.stable.placed + split.retired, canary.ready, now):
         wait = Wait(Reason.DRAINING, "the earlier pod to stop and make room")
         return Sizing(0, size, STOPPED, STOPPED, wait, due)
@@ -96,11 +96,11 @@ def _run_stable(split: Split, size: Size, now: datetime) -> Sizing:
     """Waiting requests would make its autoscaler ask for more pods than the canary had room for."""
     stable = split.stable
     if stable.shortage:
-        size = replace(size, most_pods=stable.placed)
+        size = replace(size, fitting_pods=stable.placed)
     due = _wait_for_room(size, split.canary.placed + split.retired, stable.placed, now)
     subject = "the stable version to start again"
     wait = Wait(Reason.STABLE, f"{subject}: {stable.shortage}" if stable.shortage else subject)
-    scale = STOPPED if due else Scale(max(stable.limit(size.most_pods), 1), is_capped=True)
+    scale = STOPPED if due else Scale(max(stable.limit(size.fitting_pods), 1), is_capped=True)
     return _prepare(split, Sizing(0, size, scale, STOPPED, wait, due))
 
 

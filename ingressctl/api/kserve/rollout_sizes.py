@@ -78,8 +78,8 @@ class Size(msgspec.Struct, frozen=True, omit_defaults=True, rename="camel"):
     """The same by the stable version's autoscaler alone, or 0 if the minimum covers the load."""
     initial: int = 0
     """The need before the canary had traffic. Only then does one autoscaler see all of the load."""
-    most_pods: int = 0
-    """With `maxSurge: 0`, the most pods that both versions have had together."""
+    fitting_pods: int = 0
+    """With `maxSurge: 0`, the pods that are known to fit, because the service has had them."""
     ready: int = 0
     wanted: int = 0
     """The canary's ready pods, and those that its weight takes."""

@@ -378,7 +378,7 @@ class TestNoSpare:
     )
     def test_of_several_pods_one_goes_first(self, stable, canary, served, expected):
         fields = {"weight": 100, "served": served, "max_surge": NO_SPARE}
-        stored = replace(FOUR, most_pods=4)
+        stored = replace(FOUR, fitting_pods=4)
         result = decide(running(stable), running(canary, floor=4), stored=stored, **fields)
         assert (summarize(result), result.size.outage_since) == (expected, NOW)
 
@@ -391,7 +391,11 @@ class TestNoSpare:
         fields = {"weight": 0, "served": 0, "max_surge": NO_SPARE}
         handover = Handover(3, freed_at=NOW, capped_until=NOW)
         stored = replace(
-            EXCHANGING, most_pods=4, handover=handover, release_at=NOW, basis=Basis(0, 0, 1, True)
+            EXCHANGING,
+            fitting_pods=4,
+            handover=handover,
+            release_at=NOW,
+            basis=Basis(0, 0, 1, True),
         )
         assert decide(running(3), running(0, placed=1), stored=stored, **fields).size.needed == 4
 

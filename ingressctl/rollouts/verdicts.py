@@ -65,8 +65,6 @@ class Candidate(Value, frozen=True):
     spec: str = ""
     """A hash of the canary's whole spec, with its resources and its scheduling."""
     runtime: str = ""
-    needs_pod: bool = False
-    """Whether an edit awaits the pod that `maxSurge: 0` frees, even if it keeps the model."""
     is_standard: bool = False
     is_live: bool = True
     assumes_ready: bool = False
@@ -90,9 +88,18 @@ def decide_canary(candidate: Candidate, history: History) -> Progress:
 
 
 def decide_revision(
-    candidate: Candidate, history: History, *, has_stable: bool, is_stable: bool, was_stable: bool
+    candidate: Candidate,
+    history: History,
+    *,
+    has_stable: bool,
+    is_stable: bool,
+    was_stable: bool,
+    needs_pod: bool = False,
 ) -> Progress:
-    """Return the progress of a Knative component whose Service ingressctl writes."""
+    """Return the progress of a Knative component whose Service ingressctl writes.
+
+    With `needs_pod`, an edit awaits the pod that `maxSurge: 0` frees, even if it keeps the model.
+    """
     first, stored = _build_first_step(candidate, history), history.progress
     is_accepted = first.model in history.record.accepted
     if not has_stable:
@@ -104,7 +111,7 @@ def decide_revision(
     rejected = _recall_rejection(first, history)
     if rejected and is_stable and (stored is None or stored.is_idle):
         return _leave_unchecked(first, "a rejected model was promoted while the plan was removed")
-    is_edited = candidate.needs_pod and is_accepted and not is_stable
+    is_edited = needs_pod and is_accepted and not is_stable
     if continued and continued.is_complete and is_edited:
         return _skip_steps(candidate, first, stored)
     if known := continued or rejected:

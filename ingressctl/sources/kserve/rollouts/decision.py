@@ -9,13 +9,7 @@ from ingressctl.rollouts import verdicts
 from ingressctl.rollouts.verdicts import Candidate, History
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
 from ingressctl.sources.kserve.inferenceservice.status import restored_revisions
-from ingressctl.sources.kserve.rollouts import (
-    comparison,
-    gate_metrics,
-    model_identity,
-    outage_consent,
-    target,
-)
+from ingressctl.sources.kserve.rollouts import comparison, gate_metrics, model_identity, target
 
 
 def decide_canary(scope: ServiceScope, plan: Plan, canary: str, history: History) -> Progress:
@@ -51,7 +45,6 @@ def describe(scope: ServiceScope, plan: Plan, canary: str, model: str) -> Candid
         own_spec=model_identity.hash_own_spec(scope, canary),
         spec=model_identity.hash_spec(scope, canary),
         runtime=str(runtime or ""),
-        needs_pod=outage_consent.may_stop_stable(scope, canary),
         is_standard=scope.is_standard,
         is_live=scope.reader.snapshot.is_live,
         assumes_ready=scope.assumes_ready,

@@ -20,6 +20,7 @@ from ingressctl.sources.kserve.inferenceservice.status import restored_revisions
 from ingressctl.sources.kserve.rollouts import (
     decision,
     model_identity,
+    outage_consent,
     target,
 )
 from ingressctl.sources.kserve.rollouts.knative import next_stable, revision_sizes
@@ -101,6 +102,7 @@ def decide_revision(
         has_stable=is_saved or bool(restored_revisions.get_stable(scope, component)),
         is_stable=observation.is_rolled_out(scope, component, children),
         was_stable=_was_rolled_out(scope, component, model, children),
+        needs_pod=outage_consent.may_stop_stable(scope, component),
     )
 
 

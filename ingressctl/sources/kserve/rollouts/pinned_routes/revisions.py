@@ -5,7 +5,9 @@ KServe's copy of their status is not used, because it stops while KServe cannot 
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from datetime import datetime
+from functools import cache
 
 from ingressctl.api.formats.mappings import get_mapping, get_text
 from ingressctl.api.kserve import pod_texts, rollout_legacy, rollout_pins, route_pins
@@ -51,10 +53,11 @@ def observe(scope: ServiceScope, name: str, stored: Pin, now: datetime) -> Compo
     service, route = read_objects(scope, name)
     source = identify_source(scope, name)
     current = Pin(source=source, generation=get_generation(service))
+    predict = cache(lambda: _predict_template(scope, service, now))  # it builds every component
     if service and pod_pools.has_no_spare(scope):
-        template = model_identity.hash_template(_predict_template(scope, service, now))
+        template = model_identity.hash_template(predict())
         current = replace(current, spec=model_identity.hash_spec(scope, name), template=template)
-    is_written = bool(service) and _is_written(scope, name, service, source, stored, now)
+    is_written = bool(service) and _is_written(scope, name, service, source, stored, predict)
     stable = revision_state.read(scope, _find_stable(scope, name, service, route))
     created = get_text(service, "status", "latestCreatedRevisionName")
     if _is_edit_pending(current, stored):  # a rollout that is running ends first
@@ -112,7 +115,12 @@ def _find_stable(scope: ServiceScope, name: str, service: Raw, route: Raw) -> st
 
 
 def _is_written(
-    scope: ServiceScope, name: str, service: Raw, source: str, last_match: Pin, now: datetime
+    scope: ServiceScope,
+    name: str,
+    service: Raw,
+    source: str,
+    last_match: Pin,
+    predict: Callable[[], Raw],
 ) -> bool:
     """Return whether KServe has written the spec's model, `source`, to the Knative Service.
 
@@ -132,9 +140,9 @@ def _is_written(
     if get_generation(service) == last_match.generation:
         if source == last_match.source:
             return True
-        predicted = _predict_model(scope, service, now)
+        predicted = _describe_model(predict())
         return bool(predicted) and predicted == model_identity.describe_template(actual)
-    predicted = _predict_model(scope, service, now)
+    predicted = _describe_model(predict())
     if not predicted:
         return True
     chosen = scope.get_component_spec(name)
@@ -152,13 +160,12 @@ def _is_edit_pending(current: Pin, last_match: Pin) -> bool:
     return is_edited and current.generation == last_match.generation
 
 
-def _predict_model(scope: ServiceScope, service: Raw, now: datetime) -> tuple[Raw, ...]:
-    """Return what identifies the model in KServe's next template, or nothing after an error."""
-    template = _predict_template(scope, service, now)
+def _describe_model(template: Raw) -> tuple[Raw, ...]:
     return model_identity.describe_template(template) if template else ()
 
 
 def _predict_template(scope: ServiceScope, service: Raw, now: datetime) -> Raw:
+    """Return the template that KServe writes next, or nothing if it cannot be built."""
     trial = replace(scope, draft=StatusDraft.of(scope.service, scope.reader))
     try:
         children = components_phase.reconcile(trial, now).children

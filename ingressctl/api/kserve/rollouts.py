@@ -86,6 +86,8 @@ class Observed(msgspec.Struct, frozen=True, omit_defaults=True, rename="camel"):
     """Whether `skip` or `promote` has accepted that model, which has no Revision yet."""
     is_halted: bool = False
     """Whether KServe or Knative is overdue. Reporting that is a write too, so it is stored."""
+    overdue_action: str = ""
+    """What it has failed to do, which `check` reports."""
     edit: str = ""
     """The service's generation, and a hash of its plan."""
     pins: Mapping[str, Pin] = {}

@@ -158,6 +158,7 @@ def test_a_rollout_halts_while_kserve_is_stopped(team):
     team.cluster.kserve.start()
     team.run_until(lambda: team.progress.is_complete, "the rollout does not resume")
     assert not team.progress.kserve.is_halted
+    assert not list(canary_sizes.check_wait(team.stored, team.cluster.api.now()))
     assert team.reached == {"v2"}
 
 

@@ -26,9 +26,8 @@ from ingressctl.sources.kserve.rollouts.pinned_routes import halts
 def check_wait(obj: Raw, now: datetime | None) -> Iterator[Finding]:
     """Report a long wait for pods, KServe or Knative. Only the controller's progress shows one."""
     progress = rollouts.read_progress(obj)
-    if progress and progress.kserve and progress.kserve.is_halted:
-        action = progress.message.removeprefix("waiting for ").partition(halts.NOTICE)[0]
-        yield halts.report(obj, progress.wait, action)
+    if progress and progress.kserve and progress.kserve.overdue_action:
+        yield halts.report(obj, progress.wait, progress.kserve.overdue_action)
     if progress and progress.short_since and now and now > progress.short_since + LONG_WAIT:
         yield Finding.of(
             codes.ROLLOUT_LACKS_PODS,

@@ -96,10 +96,10 @@ def _roll_out(scope: ServiceScope, plan: Plan, outcome: Outcome, now: datetime) 
         state = replace(state, is_stable_down=True)  # the fix waits for the model
     state = comparison.add_job(scope, gate_metrics.add_series(scope, state, outcome, obstacle))
     if state.wait and (halt := halts.check(scope, state.wait, stored, now)):
+        observed = replace(observed, is_halted=True, overdue_action=state.wait.subject)
         subject = state.wait.subject + halts.NOTICE
         state = replace(state, wait=state.wait._replace(subject=subject))
         outcome = acceptance.warn(outcome, "RolloutHalted", halt)
-        observed = replace(observed, is_halted=True)
     observed = replace(observed, is_quota_full=halts.is_status_blocked(scope, canary))
     pins = {item.name: replace(item.pin, is_waiting=item.has_new_model) for item in followers}
     observed = replace(observed, pins={canary.name: canary.pin, **pins})

@@ -202,7 +202,7 @@ class InferenceService:
         return self.build_predictor_name(str(canary.predictor.name))
 
     def build_predictor_name(self, name: str) -> str:
-        """Return the same for any named predictor, such as a canary that has left the spec."""
+        """Return the name of a named predictor's objects, even if it has left the spec."""
         return f"{self.name}-{name}-predictor"
 
 

@@ -30,7 +30,7 @@ def check(before: Snapshot, after: Simulation) -> Iterator[Finding]:
             continue
         steps = ", ".join(f"{item.weight}%" for item in plan.steps)
         if plan.max_surge and plan.max_surge.is_zero and plan.steps[0].weight < FULL_PERCENT:
-            steps += ", or with an only pod all,"
+            steps += " (or 100% if the service has only one pod)"
         condition = "if its answers agree, " if plan.compare else ""
         yield Finding.of(
             codes.ROLLOUT_STARTS,

@@ -152,7 +152,7 @@ class KServeTeam(Team):
 
     def stop_and_resume(self):
         """A stop is refused after a rollback, and KServe then erases the record of models."""
-        if WRONG in self.predictor:
+        if WRONG in self.predictor or self.predictor in self.aborted:
             self.revert()
         self.commit()
         self._expect_served(self.serving, "the accepted model")

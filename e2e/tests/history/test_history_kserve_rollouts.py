@@ -132,7 +132,25 @@ def test_an_only_pod_is_replaced_and_comes_back_after_a_wrong_model(shell):
         team.ship("v2")
         team.ship_bad("bad3")
         team.wait_for_pods({"v2": 1})
-    assert "RolloutOutageEnded" in team.kubectl("get events")
+        assert "RolloutOutageEnded" in team.kubectl("get events")
+        leave_under_a_full_quota(shell, team)
+
+
+def leave_under_a_full_quota(shell, team):
+    """KServe cannot hold the rejected model back without room for a pod, so the pin must stay."""
+    failed_before = len(team.traffic.failures)
+    assert "BackoffLimitExceeded" in shell.run("! helm uninstall ingressctl -n rollouts 2>&1")
+    assert "room for one more pod" in team.kubectl("get events -o=json")
+    assert "route-pins" in shell.run("kubectl get mutatingwebhookconfigurations")
+    team.expect_only("v2")
+
+    team.kubectl("""patch quota pods --patch='{"spec": {"hard": {"pods": "2"}}}'""")
+    shell.run("ingressctl release-rollouts")
+    assert rollout_legacy.get_percent(team.read(), "predictor") == 0
+    assert "route-pins" not in shell.run("kubectl get mutatingwebhookconfigurations")
+    team.expect_only("v2")
+    assert team.count_pods() == {"v2": 1}
+    assert team.traffic.failures[failed_before:] == []
 
 
 def test_an_uninstall_releases_only_accepted_models(shell):

@@ -7,6 +7,7 @@ import json
 import pytest
 
 from ingressctl.api.formats import compression
+from ingressctl.api.knative.revision_overrides import CLASS, PARKED
 from ingressctl.sources.kserve.inferenceservice.status import saved_revisions
 from tests.cli.cli_runner import run
 from tests.unit.plan.describe import owner_chains
@@ -68,6 +69,31 @@ def test_a_loading_canary_is_starting(api, tmp_path, reason):
     *owners, pod, runtime = owner_chains.build_stuck_canary()
     api.manifests += [*owners, pod | {"status": ready("False", reason)}, runtime]
     assert "Starting" in read_rows(api, tmp_path)["two"]
+
+
+@pytest.mark.parametrize(
+    ("annotations", "status", "state"),
+    [
+        ({}, ready("False", kind="Available"), "Starting"),
+        ({}, ready("False", kind="Available") | {"readyReplicas": 1}, "Ready"),
+        ({}, ready("True", kind="Available"), "Ready"),
+        ({CLASS: PARKED}, ready("True", kind="Available"), "Stopped"),
+    ],
+    ids=["restarting", "growing", "scaled-to-zero", "parked"],
+)
+def test_a_ready_revision_shows_why_it_has_no_pod(api, tmp_path, annotations, status, state):
+    knative = "serving.knative.dev/v1"
+    service = owner_chains.service(**ready("True"))
+    service["metadata"]["annotations"] = {"serving.kserve.io/deploymentMode": "Knative"}
+    del service["spec"]["canary"]
+    served = {"traffic": [{"latestRevision": True, "revisionName": "m-1", "percent": 100}]}
+    ksvc = build_object(knative, "Service", "m-predictor", owner=service, spec={}, status=served)
+    revision = build_object(knative, "Revision", "m-1", status=ready("True"))
+    revision["metadata"]["annotations"] = annotations
+    pods = build_object("apps/v1", "Deployment", "m-1-deployment", owner=revision, status=status)
+    api.groups += ("serving.knative.dev",)
+    api.manifests += [service, ksvc, revision, pods, owner_chains.RUNTIME]
+    assert read_rows(api, tmp_path)["latest"][-1] == state
 
 
 def test_a_loading_stable_predictor_is_starting(api, tmp_path):

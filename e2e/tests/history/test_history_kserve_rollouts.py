@@ -133,6 +133,7 @@ def test_an_only_pod_is_replaced_and_comes_back_after_a_wrong_model(shell):
         team.ship_bad("bad3")
         team.wait_for_pods({"v2": 1})
         assert "RolloutOutageEnded" in team.kubectl("get events")
+        assert "Stopped" in shell.run("ingressctl canary iris status -n single")
         leave_under_a_full_quota(shell, team)
 
 

@@ -63,6 +63,8 @@ def format_percent(value: float | None) -> str:
 
 def _format_state(share: Share) -> str:
     state = share.state
+    if state.status == "True" and share.missing_pods:
+        return share.missing_pods
     reason = f" ({state.reason})" if state.status == "False" and state.reason else ""
     if share.served and state.reason in _MISSING_POD_REASONS and state.status == "False":
         return f"Short of pods{reason}"

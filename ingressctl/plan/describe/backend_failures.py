@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 from ingressctl.api.formats.mappings import get_mapping, list_items
-from ingressctl.api.knative import keys, names
+from ingressctl.api.knative import keys, names, revision_overrides
 from ingressctl.api.refs import Raw, Ref, controller_of, ref_of, uid_of
 from ingressctl.core.kinds import DEPLOYMENT, KNATIVE_REVISION, KNATIVE_SERVICE
 from ingressctl.core.model import Service, Target
@@ -32,6 +32,20 @@ def find(target: Target, reader: Reader) -> ReadyState | None:
     if deployment and controller_of(deployment) and _has_no_ready_pod(deployment):
         return ReadyState("False", "NoReadyPod", f"Deployment {name} has no ready pod")
     return None
+
+
+def explain_missing_pods(backend: Service, reader: Reader) -> str:
+    """Return why a revision has no pod, or "" if it has one or is only scaled to zero.
+
+    Knative keeps a Revision Ready while a rollout has stopped it, and while its pod starts again.
+    """
+    namespace, name = backend.namespace, backend.name
+    if revision_overrides.is_parked(reader.get(Ref(*KNATIVE_REVISION, namespace, name)) or {}):
+        return "Stopped"
+    deployment = reader.get(
+        Ref(*DEPLOYMENT, namespace, names.build_child_name(name, "-deployment"))
+    )
+    return "Starting" if deployment and _has_no_ready_pod(deployment) else ""
 
 
 def _find_knative_service(backend: Ref, reader: Reader) -> Raw | None:

@@ -64,6 +64,8 @@ class Share(Record):
     """Whether a canary's Deployment is unavailable, and no pod is known to be starting."""
     model: str = ""
     """The backend's model or image, or "" if it is unknown."""
+    missing_pods: str = ""
+    """Why a revision has no pod, whatever its Ready condition says: "Stopped" or "Starting"."""
 
     @property
     def is_revision(self) -> bool:
@@ -134,7 +136,8 @@ def _mark_absent_revisions(obj: Raw, reader: Reader) -> Iterator[Share]:
     for share in list_revision_shares(obj, reader.snapshot):
         backend = Service(ref_of(obj).namespace, share.backend)
         failure = None if share.state.status else backend_failures.find(backend, reader)
-        yield replace(share, state=failure) if failure else share
+        missing_pods = backend_failures.explain_missing_pods(backend, reader)
+        yield replace(share, state=failure or share.state, missing_pods=missing_pods)
 
 
 def _list_ingress_shares(obj: Raw, snapshot: Snapshot) -> Iterator[Share]:

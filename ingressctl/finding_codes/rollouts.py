@@ -669,7 +669,7 @@ Example: An approval adds a step.
 ```
 
 ```sh
-ingressctl check -f example.yaml --against before.yaml --setup rollouts
+ingressctl check -f example.yaml --against git:HEAD --setup rollouts
 ```
 
 Fix: List the annotation before any service has a plan, with the command in

@@ -14,7 +14,8 @@ from tests.cli.objects import MODEL, POD, build
 
 ONLY_CHECK = {
     # They compare two states.
-    *("IC3501", "IC3502", "IC3510", "IC7290", "IC7291", "IC7292", "IC7402", "IC7403", "IC8010"),
+    *("IC3501", "IC3502", "IC3510", "IC7252", "IC7290", "IC7291", "IC7292"),
+    *("IC7402", "IC7403", "IC8010"),
     # They need the routes or the trace of every URL. `explain` reports them on a request's path.
     *("IC3601", "IC7170"),
     # It is the effect of another finding, or of a status.

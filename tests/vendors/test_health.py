@@ -53,7 +53,8 @@ RUNTIME = objects.obj(
 def judge(tmp_path_factory):
     """Return a function that gives an object's kstatus, built-in and documented health."""
     rules = modules.folder(modules.ARGO_CD) / "resource_customizations/serving.kserve.io"
-    overrides = yaml.safe_load(re.search(r"```yaml\n(.*?)```", GUIDE.read_text(), re.DOTALL)[1])
+    section = GUIDE.read_text().partition("\n## Argo CD\n")[2]
+    overrides = yaml.safe_load(re.search(r"```yaml\n(.*?)```", section, re.DOTALL)[1])
     program = tmp_path_factory.mktemp("health") / "health"
     command = ["go", "build", "-buildvcs=false", "-o", program, "."]
     subprocess.run(command, cwd=HERE / "health", env=os.environ | {"CGO_ENABLED": "0"}, check=True)

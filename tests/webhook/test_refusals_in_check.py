@@ -36,7 +36,7 @@ SETUPS = {
     ),
     "alone": (("--setup=ingressctl",), Settings().with_setup("ingressctl")),
     "alone with Serving": (
-        ("--setup=ingressctl", "--knative-serving", "--knative-ingress-class=istio"),
+        ("--setup=ingressctl", "--knative-serving"),
         Settings(write=frozenset({"routes", "workloads", "serving"}), ingress_classes=("istio",)),
     ),
 }
@@ -149,6 +149,7 @@ def test_check_fails_for_what_a_webhook_refuses(edit, setup, tmp_path):
         against = "none" if baseline == "none" else tmp_path / "base.yaml"
         flags = ("-f", "-", "--against", against, *SETUPS[setup][0], "-o", "json")
         result = run("check", *flags, stdin=json.dumps(after).encode())
+        assert "Usage:" not in result.err  # a wrong flag would count as a refusal
         if result.code == 0 or (result.code == 1 and not has_error_for(after, result.out)):
             missed[baseline] = refusals[0]
     assert not missed

@@ -407,6 +407,13 @@ def fail_model(objects):
     status["conditions"] = [{"type": "Ready", "status": "False"}]
 
 
+def test_wait_names_what_the_plan_needs_instead_of_an_earlier_crash(tmp_path):
+    objects, _ = load("step", *ROLLOUTS)
+    fail_model(objects)
+    edit_progress(objects, wait="Configuration", message="waiting for the owner's consent")
+    assert "the owner's consent" in " ".join(wait(tmp_path, objects).err.split())
+
+
 @pytest.mark.parametrize(("state", "is_said"), [("rejected", True), ("step", False)])
 def test_the_headline_says_who_serves_after_a_crash(tmp_path, state, is_said):
     objects, _ = load(state, *ROLLOUTS)

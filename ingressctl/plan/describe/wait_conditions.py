@@ -92,7 +92,14 @@ FAILED_MODELS = frozenset(("InvalidSpec", "BlockedByFailedLoad"))
 """The `modelStatus.transitionStatus` values of a model that cannot load."""
 
 _CRASH_REASONS = ("CrashLoopBackOff", "ModelLoadFailed", "BlockedByFailedLoad")
-_OUTSIDE_WAITS = (Reason.CAPACITY, Reason.PODS, Reason.DRAINING, Reason.UNAVAILABLE, Reason.KSERVE)
+_OUTSIDE_WAITS = (
+    Reason.CAPACITY,
+    Reason.PODS,
+    Reason.DRAINING,
+    Reason.UNAVAILABLE,
+    Reason.KSERVE,
+    Reason.CONFIGURATION,
+)
 """Waits that are no fault of the model, and that the plan explains better than any status."""
 
 _FOR = re.compile(r"condition=(?P<type>[A-Za-z0-9./_-]+)(?:=(?P<status>True|False|Unknown))?")

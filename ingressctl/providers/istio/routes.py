@@ -42,11 +42,11 @@ def read_rules(
     obj: Raw, *, reader: Reader, findings: Findings, proxy: Workload | None = None
 ) -> tuple[TableRule, ...]:
     """Return a rule for each HTTP match. `proxy` describes the pods that evaluate the rules."""
-    ref = ref_of(obj)
+    ref, proxy = ref_of(obj), proxy or Workload()
     return tuple(
         subsets.resolve(rule if origin == ref else replace(rule, source=ref), reader, findings)
         for name, route, origin in delegates.expand(obj, reader, findings)
-        for rule in _read_route(route, name, origin, reader, findings, proxy=proxy or Workload())
+        for rule in _read_route(route, name, origin, reader, findings, proxy=proxy)
     )
 
 

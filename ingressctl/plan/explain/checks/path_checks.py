@@ -50,15 +50,17 @@ def check_match(table: Table, entry: str, result: Hop | NoRoute) -> Iterator[Fin
 
 def check_path(attempt: Attempt, topology: GatewayTopology) -> Iterator[Finding]:
     """Check policies, timeouts and retries from the first gateway to the backends."""
+    has_policies = _has_mesh_policies(topology.reader)
     for hop in walk(attempt):
-        yield from _check_gateway_policies(hop, topology, forwarded=hop is not attempt)
+        if has_policies:
+            yield from _check_gateway_policies(hop, topology, forwarded=hop is not attempt)
         yield from _check_retries(hop, topology.reader)
         yield from backend_checks.check(hop, topology)
     for leaf in iter_leaves(attempt):
         if not leaf.status:
             yield from timeout_order.check(leaf)
         yield from timeout_order.check_callers(leaf, topology.reader.snapshot)
-        if leaf.share and _has_mesh_policies(topology.reader):
+        if leaf.share and has_policies:
             yield from _check_backend_policies(leaf, topology)
 
 
@@ -66,8 +68,6 @@ def _check_gateway_policies(
     hop: Attempt, topology: GatewayTopology, *, forwarded: bool
 ) -> Iterator[Finding]:
     reader = topology.reader
-    if not _has_mesh_policies(reader):
-        return
     # The pod labels of a private Gateway that is not in the input would only be a guess.
     if hop.entry not in topology.private or gateways.find(hop.entry, reader):
         is_inside = topology.is_called_inside(hop.entry, hop.request.bare_host)

@@ -50,7 +50,7 @@ def locate(revision: Service, reader: Reader) -> QueueProxyMetrics | None:
 
 def _select_opentelemetry(revision: Service) -> Series:
     """These series do not name the revision, so they are selected by Prometheus's target labels."""
-    deployment = names.build_child_name(revision.name, "-deployment")
+    deployment = names.build_deployment_name(revision.name)
     pods = json.dumps(escape(f"{deployment}-"[:_POD_PREFIX_LIMIT]) + ".*")
     labels = f'namespace={json.dumps(revision.namespace)},pod=~{pods},container="queue-proxy"'
     name = "http_server_request_duration_seconds"

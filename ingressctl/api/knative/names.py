@@ -43,6 +43,11 @@ def build_revision_name(configuration: str, generation: int = 1) -> str:
     return build_child_name(configuration, f"-{generation:05d}")
 
 
+def build_deployment_name(revision: str) -> str:
+    """Return the name of the Deployment that runs a revision."""
+    return build_child_name(revision, "-deployment")
+
+
 def find_last_generation(configuration: str, revisions: Iterable[str]) -> int:
     """Return the highest generation among a Configuration's generated revision names, or 0."""
     found = ((name, _GENERATION.search(name)) for name in revisions)

@@ -10,7 +10,7 @@ from collections.abc import Awaitable, Collection, Iterable, Mapping, Sequence
 
 from ingressctl.api.formats.selectors import Selector
 from ingressctl.api.knative import keys, revision_overrides
-from ingressctl.api.knative.names import build_child_name
+from ingressctl.api.knative.names import build_deployment_name
 from ingressctl.api.knative.revision_overrides import CLASS, PARKED
 from ingressctl.api.kserve import inferenceservices, rollouts, route_labels, route_pins
 from ingressctl.api.refs import Raw, Ref, labels_of, ref_of
@@ -114,7 +114,7 @@ async def _restore_revision(client: RestClient, obj: Raw) -> None:
 
 def _find_deployment(obj: Raw) -> Ref:
     ref = ref_of(obj)
-    return Ref(*DEPLOYMENT, ref.namespace, build_child_name(ref.name, "-deployment"))
+    return Ref(*DEPLOYMENT, ref.namespace, build_deployment_name(ref.name))
 
 
 def _is_down(obj: Raw) -> bool:

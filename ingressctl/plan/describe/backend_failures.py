@@ -42,9 +42,7 @@ def explain_missing_pods(backend: Service, reader: Reader) -> str:
     namespace, name = backend.namespace, backend.name
     if revision_overrides.is_parked(reader.get(Ref(*KNATIVE_REVISION, namespace, name)) or {}):
         return "Stopped"
-    deployment = reader.get(
-        Ref(*DEPLOYMENT, namespace, names.build_child_name(name, "-deployment"))
-    )
+    deployment = reader.get(Ref(*DEPLOYMENT, namespace, names.build_deployment_name(name)))
     return "Starting" if deployment and _has_no_ready_pod(deployment) else ""
 
 

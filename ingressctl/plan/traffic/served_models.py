@@ -14,6 +14,7 @@ from typing import NamedTuple
 from ingressctl.api.formats import masking
 from ingressctl.api.formats.mappings import get_list, get_mapping, get_text
 from ingressctl.api.knative import names
+from ingressctl.api.knative.names import build_deployment_name
 from ingressctl.api.kserve import inferencegraphs, inferenceservices
 from ingressctl.api.kserve.inferenceservices import SOURCE_URI_ANNOTATION, InferenceService
 from ingressctl.api.kserve.pod_texts import STORAGE_PATH_PREFIX
@@ -195,7 +196,7 @@ class ServedModels:
         if revision := self._reader.get(Ref(*KNATIVE_REVISION, target.namespace, target.name)):
             return revision
         deployment = self._reader.get(
-            Ref(*DEPLOYMENT, target.namespace, f"{target.name}-deployment")
+            Ref(*DEPLOYMENT, target.namespace, build_deployment_name(target.name))
         )
         owner = controller_ref(deployment or {})
         is_revisions = owner is not None and owner.group_kind == KNATIVE_REVISION

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ingressctl.api.knative import ports
+from ingressctl.api.knative.names import build_deployment_name
 from ingressctl.api.kserve.inferenceservices import COMPONENTS
 from ingressctl.api.refs import Raw, Ref, annotations_of, labels_of, ref_of
 from ingressctl.core import naming
@@ -153,7 +154,7 @@ def find_pods(service: Ref, reader: Reader) -> Pods:
     """Describe a Service's pods from their Deployment, or else from the spec that asks for them."""
     namespace, name = service.namespace, service.name
     selector = get_spec(reader.get(service) or {}).get("selector") or {}
-    for candidate in (name, f"{name}-deployment"):  # the second is a revision's
+    for candidate in (name, build_deployment_name(name)):
         if deployment := reader.get(Ref(*DEPLOYMENT, namespace, candidate)):
             pods = Pods.of(deployment)
             if selector.items() <= pods.labels.items():

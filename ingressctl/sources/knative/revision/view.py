@@ -7,7 +7,7 @@ from collections.abc import Mapping, Sequence
 from ingressctl.api import backups
 from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.knative import keys
-from ingressctl.api.knative.names import build_child_name
+from ingressctl.api.knative.names import build_deployment_name
 from ingressctl.api.refs import Raw, annotations_of, labels_of, ref_of, uid_of
 
 AUTOSCALING_GROUP = "autoscaling.knative.dev"
@@ -51,7 +51,7 @@ class Revision:
     @property
     def deployment_name(self) -> str:
         """The name of the Revision's Deployment."""
-        return build_child_name(self.name, "-deployment")
+        return build_deployment_name(self.name)
 
     @property
     def child_labels(self) -> Mapping[str, str]:

@@ -21,7 +21,7 @@ from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.knative import autoscaler_config, keys, revision_overrides
 from ingressctl.api.knative.autoscaler_config import KPA, AutoscalerConfig
 from ingressctl.api.knative.autoscaling import Annotations
-from ingressctl.api.knative.names import build_child_name
+from ingressctl.api.knative.names import build_deployment_name
 from ingressctl.api.knative.revision_overrides import CLASS, MAX_SCALE, MIN_SCALE, ORIGINALS, PARKED
 from ingressctl.api.kserve.configmaps import ConfigError
 from ingressctl.api.kserve.rollout_sizes import STOPPED, Scale
@@ -233,7 +233,7 @@ def _count_replicas(scope: ServiceScope, revision: Raw) -> int:
 
 
 def _build_deployment_ref(scope: ServiceScope, revision: str) -> Ref:
-    return scope.build_ref(DEPLOYMENT, build_child_name(revision, "-deployment"))
+    return scope.build_ref(DEPLOYMENT, build_deployment_name(revision))
 
 
 def _scale(scope: ServiceScope, revision: str, replicas: int) -> Patch:

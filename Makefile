@@ -13,7 +13,7 @@ help:
 	@echo "make demo   send real requests through a local Envoy"
 	@echo "make test   run the tests that need no cluster"
 	@echo "make test-slow  run their further seeds and load tests, and those that compile Go"
-	@echo "make check  check formatting, types, import layers and released interfaces"
+	@echo "make check  check formatting, types and import layers"
 	@echo "make e2e    run the main uses on a real API server, Istio and Knative (needs Go and root)"
 	@echo "make e2e-GROUP  run another group of cluster tests; CONTRIBUTING.md lists them"
 	@echo "make e2e-full  run all those groups in turn (several hours)"
@@ -28,7 +28,7 @@ help:
 
 .PHONY: help test test-slow e2e e2e-build e2e-full e2e-pairs soak e2e-shell node-shell mesh-shell
 .PHONY: check check-readme check-workflows bench bench-long demo docs readme chart lock clean venv
-.PHONY: record-interfaces dist image site
+.PHONY: dist image site
 
 # Repositories are tested with kustomize, kubectl and Helm. Without micromamba, those on the PATH
 # are used.
@@ -156,7 +156,6 @@ check: $(STAMP)
 	$(BIN)/ruff check .
 	$(BIN)/mypy
 	$(BIN)/lint-imports
-	$(BIN)/python -m tools.interfaces
 
 # Type the README's first commands into a new environment, apart from the tests. Most modules are
 # never imported, so pip need not compile them.
@@ -175,9 +174,6 @@ check-workflows: $(LINTERS)/bin/actionlint
 
 $(LINTERS)/bin/actionlint: | $(STAMP)
 	micromamba create -qy -p $(LINTERS) -c conda-forge actionlint=1.7.12 shellcheck
-
-record-interfaces: $(STAMP)
-	$(BIN)/python -m tools.interfaces --record
 
 HELM ?= helm
 dist: $(STAMP)

@@ -2,7 +2,6 @@
 site_name: ingressctl
 site_dir: build/site
 strict: true
-exclude_docs: moved.toml
 validation:
   omitted_files: warn
   absolute_links: warn
@@ -125,7 +124,6 @@ nav:
           - reference/compatibility.md
           - reference/platforms.md
           - reference/switches.md
-          - reference/older-releases.md
   - Development:
       - development/architecture.md
       - development/temporary-states.md

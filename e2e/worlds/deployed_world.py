@@ -4,12 +4,13 @@ from __future__ import annotations
 
 import random
 from collections.abc import Iterable, Iterator, Mapping
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, field
 from datetime import UTC, datetime
 
 from e2e import gateway_config
 from e2e.bed import gateways
 from e2e.worlds import isolation
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Kind, Raw, Ref, ref_of
 from ingressctl.cli import plugins
 from ingressctl.core.kinds import KNATIVE_SERVICE

@@ -12,8 +12,6 @@ from typing import TYPE_CHECKING, Any, dataclass_transform
 
 import msgspec
 
-from ingressctl._deprecated import get_current_member
-
 __all__ = ["Record", "replace"]
 
 if TYPE_CHECKING:
@@ -23,14 +21,9 @@ else:
 
     def replace(value, /, **changes):
         """Return a copy of a record, value or dataclass with the given fields changed."""
-        if not isinstance(value, msgspec.Struct):
-            return dataclasses.replace(value, **changes)
-        try:
+        if isinstance(value, msgspec.Struct):
             return msgspec.structs.replace(value, **changes)
-        except TypeError:
-            # The caller may have used the name that a field had in an earlier release.
-            current = {get_current_member(type(value), name): new for name, new in changes.items()}
-            return msgspec.structs.replace(value, **current)
+        return dataclasses.replace(value, **changes)
 
 
 class _DataclassFields:

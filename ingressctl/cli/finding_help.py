@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import re
 import sys
-import tomllib
 from collections.abc import Iterator
 from importlib import resources
 from pathlib import Path
@@ -66,20 +65,11 @@ def print_page(citation: str, printer: Printer) -> None:
     """Print a page of the manual, which a wheel has inside the package. Raises CommandError."""
     root = _PACKAGE if (_PACKAGE / "docs").is_dir() else _PACKAGE.parent
     pages = {page.relative_to(root).as_posix(): page for page in root.glob("docs/**/*.md")}
-    name = _find_current_page(citation, root)
+    name = citation.partition("#")[0]
     if name not in pages:
         nearest = spelling.suggest(name, pages) or "docs/index.md"
         raise CommandError.of(f"the manual has no page {name}", f"see {nearest}")
     printer.print_lines(pages[name].read_text("utf-8").splitlines())
-
-
-def _find_current_page(citation: str, root: Path) -> str:
-    """Return the page that has the cited text now. Earlier releases cite pages that were merged."""
-    moved: dict[str, str] = tomllib.loads((root / "docs" / "moved.toml").read_text("utf-8"))
-    link = citation.removeprefix("docs/")
-    page = link.partition("#")[0]
-    target = moved.get(link) or moved.get(page, page)
-    return "docs/" + target.partition("#")[0]
 
 
 def _format_sections(text: Documentation, paint: Colorizer) -> Iterator[str]:

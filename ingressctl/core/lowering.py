@@ -32,8 +32,6 @@ from ingressctl.core.values import Value
 _DEFAULT_HEADERS = frozenset({"KServe-Isvc-Name", "KServe-Isvc-Namespace"})
 """The request headers that every InferenceService gets, and that no model server requires."""
 
-_NO_TRAFFIC = "no traffic"
-_NOT_ROUTED = "so the requests that need it are not routed to"
 
 _SEE_CAPABILITIES = "if you need this, choose another --provider; see docs/gateways/index.md"
 """For minor losses. Most services have one, and naming providers would load all of them."""
@@ -193,7 +191,7 @@ def _name_condition(match: Match, limits: Limits) -> str:
 def _describe_lost_requests(feature: str, rule: Rule) -> str:
     """Add to a feature the backends to which its rule would have sent requests."""
     backends = " or ".join(_name_backends(rule.splits)) or "their destination"
-    return f"{feature}, {_NOT_ROUTED} {backends}"
+    return f"{feature}, so the requests that need it are not routed to {backends}"
 
 
 def _name_backends(splits: tuple[WeightedBackend, ...]) -> list[str]:
@@ -264,18 +262,5 @@ def _describe_lost_split(dropped: tuple[WeightedBackend, ...], max_backends: int
     limit = "a traffic split" if max_backends == 1 else f"more than {max_backends} weights"
     names = _name_backends(dropped)
     if len(names) == 1:
-        return f"{limit}, so the canary {names[0]} gets {_NO_TRAFFIC}"
-    return f"{limit}, so the canaries {', '.join(names)} get {_NO_TRAFFIC}"
-
-
-# Plugins may call these two released functions. ingressctl itself uses `core.losses`.
-
-
-def is_lost_rule(what: str) -> bool:
-    """Return whether a loss leaves requests without a route."""
-    return _NOT_ROUTED in what
-
-
-def is_lost_split(what: str) -> bool:
-    """Return whether a finding's list of losses includes backends dropped from a split."""
-    return _NO_TRAFFIC in what
+        return f"{limit}, so the canary {names[0]} gets no traffic"
+    return f"{limit}, so the canaries {', '.join(names)} get no traffic"

@@ -26,7 +26,7 @@ if TYPE_CHECKING:
     from ingressctl.core.results.scaling import AutoscalerView
 
 
-class Claim(Value, frozen=True, rename={"is_serving_host": "holds"}):
+class Claim(Value, frozen=True):
     """An object's claim on a host.
 
     `is_serving_host` means that the object already serves this host. `serves` means that it serves

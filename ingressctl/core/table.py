@@ -33,7 +33,7 @@ from ingressctl.core.model import (
 )
 from ingressctl.core.normalization import Normalization
 from ingressctl.core.results.outcome import Finding
-from ingressctl.core.values import Value, keep_dataclass_functions
+from ingressctl.core.values import Value
 from ingressctl.finding_codes import codes
 
 NO_BACKEND = 503
@@ -49,7 +49,6 @@ _DEFAULT_PORTS = {"http": 80, "https": 443}
 _DOTS = re.compile(r"/(?:\.|%2[eE]){1,2}(?:/|$)")
 
 
-@keep_dataclass_functions
 class Request(Value, frozen=True):
     """A request as received by the gateway. Header names are lower case.
 
@@ -94,7 +93,6 @@ class Request(Value, frozen=True):
         return next((value for key, _, value in pairs if key == name), None)
 
 
-@keep_dataclass_functions
 class TableMatch(Value, frozen=True):
     """A match with gateway-specific semantics.
 
@@ -127,7 +125,6 @@ class InvalidBackend:
     """Whether the cause is something other than a missing Service or port."""
 
 
-@keep_dataclass_functions
 class TableRule(Value, frozen=True):
     """A rule and the object that defines it.
 
@@ -179,7 +176,6 @@ class TableRule(Value, frozen=True):
         return tuple((split, (split.weight or 0) / total) for split in splits) if total else ()
 
 
-@keep_dataclass_functions
 class VirtualHost(Value, frozen=True):
     """Hosts (exact, ``*.x`` or ``*``) and their rules on a set of gateways.
 
@@ -236,7 +232,6 @@ class UnknownRoute:
         return Finding.of(codes.ROUTES_UNKNOWN, self.source, text=self.reason)
 
 
-@keep_dataclass_functions
 class SkippedRule(Value, frozen=True):
     """A rule that was not selected, with the reason."""
 
@@ -247,7 +242,6 @@ class SkippedRule(Value, frozen=True):
     """Whether the rule was skipped because of an invalid regular expression."""
 
 
-@keep_dataclass_functions
 class Hop(Value, frozen=True):
     """The rule selected at one gateway, and the request that it forwards.
 

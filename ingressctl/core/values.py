@@ -6,23 +6,13 @@ msgspec Structs are constructed, compared and hashed in C. Reconciling 10,000 se
 
 from __future__ import annotations
 
-import dataclasses
-from typing import TypeVar
-
 import msgspec
 
 from ingressctl.api.records import replace
 
-# `replace` is a released name of this module.
-__all__ = ["Value", "keep_dataclass_functions", "replace"]
-
-S = TypeVar("S", bound=msgspec.Struct)
+# Plugins copy a route with `replace`, and `api.records` is not a public module.
+__all__ = ["Value", "replace"]
 
 
 class Value(msgspec.Struct, frozen=True, gc=False):
     """An immutable value. It is not tracked by the GC, so it must not form cycles."""
-
-
-def keep_dataclass_functions(cls: type[S]) -> type[S]:
-    """Let `dataclasses.replace` and `fields` accept a value that was released as a dataclass."""
-    return dataclasses.dataclass(init=False, repr=False, eq=False, match_args=False)(cls)

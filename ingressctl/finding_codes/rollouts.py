@@ -419,22 +419,6 @@ Fix: Leave the field out of the manifest. `ingressctl canary NAME abort` and `pr
 rollout.
 """
 
-RUNTIME_EDIT_REACHES_CANARY = define(
-    "IC7217",
-    "warning",
-    "runtime edit reaches a canary",
-    "the canary of {service} has {percent}% of the traffic, which its next revision can get "
-    "unchecked until the controller has reset the rollout",
-    "edit the runtime after that rollout has ended, or abort it first",
-)
-"""Cause: Only an older webhook reports this. Its controller gives a step's share to whichever
-revision is the latest, including one that an edit of the runtime creates.
-
-Example: A ServingRuntime gets a new image while one of its services is at a step of 50%.
-
-Fix: Upgrade ingressctl. Its controller names each revision that gets traffic.
-"""
-
 KSERVE_IGNORES_ROLLOUT = define(
     "IC7218",
     "warning",

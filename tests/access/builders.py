@@ -157,5 +157,5 @@ def compute_routes(manifests, options=EVERYTHING):
     """Return what `up` would serve."""
     text = "\n---\n".join(map(json.dumps, manifests)).encode()
     documents = loader.parse(b"---\n" + text, "input.yaml").documents
-    laid = overlay.build(Snapshot.of(()), documents, namespace=NAMESPACE, is_explicit=False)
+    laid = overlay.build(Snapshot.of(()), documents, namespace=NAMESPACE)
     return proxy_routes.compute_routes(laid, options, now=NOW, providers=registry.load_providers())

@@ -4,7 +4,7 @@ import pytest
 
 from ingressctl.api.refs import ref_of
 from ingressctl.core import emitting, installed
-from ingressctl.core.provider import EVERYTHING, ProviderOutput, Readiness, Traits
+from ingressctl.core.provider import BASIC, ProviderOutput, Readiness, Traits
 from ingressctl.core.status import conditions
 from tests.access import builders
 from tests.properties import exposure_cluster
@@ -14,7 +14,7 @@ MAPPING = ("gateway.example.org", "Mapping")
 
 
 class Plugin:
-    name, kinds, capabilities = "example", (MAPPING,), EVERYTHING
+    name, kinds, capabilities = "example", (MAPPING,), BASIC
     traits = Traits(forwards_to_hop=True)
 
     def emit(self, routes, *, reads):

@@ -8,9 +8,9 @@ instead of being skipped. Unknown keys raise ValueError.
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping
-from dataclasses import replace
 from typing import Any, Literal
 
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Ref
 from ingressctl.core.kinds import HTTP_PROXY
 from ingressctl.core.provider import Provider

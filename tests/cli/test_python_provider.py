@@ -6,7 +6,7 @@ import pytest
 import yaml
 
 from ingressctl.cli import controller_selection, plugins
-from ingressctl.core import installed, lowering
+from ingressctl.core import installed
 from ingressctl.reconcile.resources import kinds, rbac
 from tests.cli.cli_runner import run
 from tests.unit.providers.contract import example, minimal_plugin
@@ -88,7 +88,7 @@ def test_a_plugin_reports_the_weights_that_it_drops(install):
     done = run("check", "-f", str(EXAMPLES / "canary.yaml"), *FLAGS[2:], "-o", "json")
     findings = yaml.safe_load(done.out)["findings"]
     losses = [finding["message"] for finding in findings if finding["code"] == "IC4001"]
-    assert any(map(lowering.is_lost_split, losses)), losses
+    assert any("no traffic" in loss for loss in losses), losses
 
 
 @pytest.mark.parametrize(

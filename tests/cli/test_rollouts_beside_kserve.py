@@ -182,7 +182,7 @@ def test_a_runtime_edit_starts_a_rollout(tmp_path, state):
     runtime = copy.deepcopy(PREREQUISITES[1])
     runtime["spec"]["containers"][0]["image"] = "other"
     text = preview(tmp_path, load(state, *ROLLOUTS)[0], runtime)
-    assert ("IC7217" in text, "IC7206" in text) == (False, True), text
+    assert "IC7206" in text, text
 
 
 @pytest.mark.parametrize("state", ["rest", "step", "rejected"])

@@ -8,6 +8,7 @@ import yaml
 
 from ingressctl.cli import reference
 from ingressctl.core import findings
+from ingressctl.plan.checks.finding_report import RETIRED_CODES
 from tools.docs import generator
 
 CHART = generator.ROOT / "templates" / "chart"
@@ -114,7 +115,8 @@ def flags():
 
 @each_page
 def test_finding_codes_exist(page):
-    assert set(re.findall(r"\bIC\d{4}\b", page.read_text("utf-8"))) <= set(findings.TABLE)
+    retired = RETIRED_CODES if page.name == "CHANGELOG.md" else ()
+    assert set(re.findall(r"\bIC\d{4}\b", page.read_text("utf-8"))) <= {*findings.TABLE, *retired}
 
 
 @each_page

@@ -14,8 +14,8 @@ from ingressctl.core.provider import Capability, Readiness
 from ingressctl.core.snapshot import Reader
 from ingressctl.providers import contract
 from ingressctl.providers.template import context, definition, provider, table_reader
+from tests.docs import public_api
 from tools.docs.generator import ROOT
-from tools.interfaces import surface
 
 REFERENCE = (ROOT / "docs/reference/provider-api.md").read_text("utf-8")
 GUIDE = (ROOT / "docs/gateways/custom.md").read_text("utf-8")
@@ -62,8 +62,7 @@ def test_each_filter_is_listed():
 
 def test_the_pages_name_only_public_modules():
     public = set()
-    for entry in surface.iter_python_entries():
-        _, module, name, *_ = entry.split()
+    for module, name in public_api.iter_names():
         public |= {module, f"{module}.{name}"}
     text = REFERENCE + GUIDE
     named = set(re.findall(r"`(ingressctl(?:\.\w+)+)", text))
@@ -72,7 +71,7 @@ def test_the_pages_name_only_public_modules():
             if isinstance(node, ast.ImportFrom) and node.module.startswith("ingressctl"):
                 named |= {f"{node.module}.{alias.name}" for alias in node.names}
     assert len(named) > 10
-    # The record has only classes and functions, so a constant or alias is public with its module.
+    # The list has only classes and functions, so a constant or alias is public with its module.
     assert named - public == {"ingressctl.api.refs.Raw", "ingressctl.core.provider.BASIC"}
     assert re.findall(r"\w+/\w+\.py", re.sub("<!--.*-->", "", text)) == []
 

@@ -7,7 +7,7 @@ import shlex
 from e2e import terminal
 from tests.cli.cli_runner import run
 from tests.cli.conftest import alone  # noqa: F401
-from tools.interfaces import surface
+from tests.docs import public_api
 
 PAGE = terminal.ROOT / "docs/reference/compatibility.md"
 PROGRAM = terminal.read_block("Python API", "python", PAGE)
@@ -26,6 +26,6 @@ def test_the_example_traces_a_tagged_request(tmp_path, monkeypatch, capsys):
 def test_the_example_imports_only_public_names():
     imports = re.findall(r"from (ingressctl\S*) import (.*)", PROGRAM)
     imported = {(module, name) for module, names in imports for name in names.split(", ")}
-    public = {tuple(entry.split()[1:3]) for entry in surface.iter_python_entries()}
+    public = set(public_api.iter_names())
     assert imported
     assert imported - public == set()

@@ -77,9 +77,7 @@ class Running:
         parsed = loader.parse(self.path.read_bytes(), str(self.path))
         if parsed.errors:
             raise InvalidInputError(tuple(InputProblem(str(fault)) for fault in parsed.errors))
-        laid = overlay.build(
-            Snapshot.of(()), parsed.documents, namespace="default", is_explicit=True
-        )
+        laid = overlay.build(Snapshot.of(()), parsed.documents, namespace="default")
         return LoadedInput(laid, self.settings, registry.load_providers())
 
     async def get(self, host: str) -> tuple[int, dict[str, object]]:

@@ -38,7 +38,7 @@ def reconcile(ports):
     model["spec"]["predictor"]["model"]["ports"] = ports
     snapshot = Snapshot.of([builders.config("Standard"), builders.runtime(), model])
     settings = Settings(provider="envoy", assume="ready", write=frozenset({"routes", "workloads"}))
-    overlaid = overlay.build(snapshot, (), namespace="ns", is_explicit=True)
+    overlaid = overlay.build(snapshot, (), namespace="ns")
     return proxy_routes.compute_routes(
         overlaid, settings, now=NOW, providers=registry.load_providers()
     )

@@ -30,7 +30,7 @@ REQUESTS = 12
 
 def routes_of(made: worlds.GeneratedCluster) -> proxy_routes.ServedRoutes:
     documents = [Document(obj, Origin("world.yaml")) for obj in made.objects]
-    laid = overlay.build(Snapshot.of(()), documents, namespace="default", is_explicit=True)
+    laid = overlay.build(Snapshot.of(()), documents, namespace="default")
     return proxy_routes.compute_routes(
         laid, Settings(), now=NOW, providers=registry.load_providers()
     )

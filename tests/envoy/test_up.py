@@ -313,7 +313,7 @@ def _lives(pid: int) -> bool:
 def test_a_random_world_can_be_dumped() -> None:
     made = worlds.generate(SEED)
     documents = [loader.Document(obj, overlay.Origin("w")) for obj in made.objects]
-    laid = overlay.build(Snapshot.of(()), documents, namespace="default", is_explicit=True)
+    laid = overlay.build(Snapshot.of(()), documents, namespace="default")
     given = LoadedInput(laid, Settings(provider="envoy"), registry.load_providers())
     up = UpRunner(UpOptions(lambda: given, port=1), lambda _: None, lambda _: None, lambda _: [])
     resources = up.build_resources(up.load_routes())

@@ -25,7 +25,7 @@ async def serve(rig, objects, **options):
         Settings(provider="envoy", assume="ready", **options),
         registry.load_providers(),
     )
-    overlaid = overlay.build(Snapshot.of(objects), (), namespace="default", is_explicit=True)
+    overlaid = overlay.build(Snapshot.of(objects), (), namespace="default")
     served = proxy_routes.compute_routes(overlaid, settings, now=NOW, providers=providers)
     assert not served.errors
     table = await rig.serve(*(route for owned in served.routes.values() for route in owned))

@@ -195,4 +195,4 @@ def test_envoy_keeps_its_routes_while_the_next_class_is_not_ready():
         )
     )
     assert old.routes
-    assert new.keep.merge(old.routes, new.routes) == old.routes
+    assert new.keep.select(old.routes, new.routes) == ((), old.routes)

@@ -43,7 +43,7 @@ def list_cases():
 def predict(step):
     base = Snapshot.of((*step.build_configuration(), DOMAIN, *step.read_before()))
     documents = [Document(obj, Origin("input.yaml")) for obj in step.read_manifests()]
-    overlaid = overlay.build(base, documents, namespace=step.history, is_explicit=True)
+    overlaid = overlay.build(base, documents, namespace=step.history)
     overlaid = overlay.delete(overlaid, step.list_deleted())
     settings = Settings(
         fresh=overlaid.fresh,

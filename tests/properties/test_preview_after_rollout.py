@@ -83,7 +83,7 @@ def apply(server, manifest):
 def predict(snapshot, manifest, write):
     settings = Settings(write=frozenset(write), completes_rollouts=True)
     documents = [Document(copy.deepcopy(manifest), Origin("edit"))]
-    overlaid = overlay.build(snapshot, documents, namespace="default", is_explicit=False)
+    overlaid = overlay.build(snapshot, documents, namespace="default")
     options = {"now": datetime.now(UTC), "providers": PROVIDERS}
     preview = builder.build_preview(overlaid, settings, switches="never", **options)
     return None if preview.rejections else report.build_report(preview, settings, **options)

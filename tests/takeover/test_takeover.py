@@ -20,7 +20,7 @@ def preview_of(folder: Path, compat: str) -> builder.Preview:
     base = Snapshot.of(item.obj for path in folder.glob("*.yaml") for item in documents(path))
     written = documents(folder / "inferenceservices.yaml")
     return builder.build_preview(
-        overlay.build(base, written, namespace="default", is_explicit=False),
+        overlay.build(base, written, namespace="default"),
         Settings(compat=Compat.parse(compat)),
         now=datetime(2026, 12, 1, tzinfo=UTC),
         providers=plugins.load_providers(),

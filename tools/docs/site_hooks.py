@@ -6,7 +6,7 @@ import re
 from pathlib import Path
 from typing import Any
 
-from tools.docs import long_commands, redirects
+from tools.docs import long_commands
 
 DOCS = Path(__file__).resolve().parents[2] / "docs"
 PARENT_LINK = re.compile(r"\[(?P<text>[^\]]+)\]\((?P<path>\.\./[\w./-]+)(?:#[\w-]+)?\)")
@@ -21,16 +21,6 @@ def on_page_markdown(markdown: str, *, page: Any, **_: Any) -> str:
     # Python-Markdown needs a blank line around a table, and four spaces inside a list item.
     markdown = long_commands.wrap(MARKER.sub("", markdown))
     return LIST_CONTINUATION.sub(lambda item: item[0].replace("\n   ", "\n    "), markdown)
-
-
-def on_post_page(html: str, *, page: Any, **_: Any) -> str:
-    """Redirect the anchors of a page's removed sections."""
-    return html.replace("</head>", f"{redirects.build_script(page.file.src_uri)}</head>", 1)
-
-
-def on_post_build(*, config: Any) -> None:
-    """Redirect the removed pages."""
-    redirects.write_pages(Path(config.site_dir))
 
 
 def _unlink_repository_file(link: re.Match[str], folder: Path) -> str:

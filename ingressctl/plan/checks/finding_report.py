@@ -22,6 +22,9 @@ if TYPE_CHECKING:  # importing this loads every source, which `version` does not
     from ingressctl.reconcile.pipeline import ReconcileResult
 
 ANNOTATION = keys.IGNORE
+
+RETIRED_CODES = frozenset({"IC7217"})
+"""Nothing reports these codes, but project files may still list them under `ignore`."""
 LEVELS: tuple[Level, ...] = ("info", "warning", "error")
 
 
@@ -60,7 +63,7 @@ def _list_targets(ref: Ref) -> tuple[str, str]:
 def parse_ignore(text: str) -> Suppression:
     """Parse ``IC3230`` or ``IC3230=Kind/namespace/name``. Raises SuppressionError."""
     code, _, target = text.partition("=")
-    if code not in table.TABLE:
+    if code not in table.TABLE and code not in RETIRED_CODES:
         raise SuppressionError(f"{code!r} is not a known finding code")
     return Suppression(code, target.lower(), f"--ignore {text}")
 

@@ -64,18 +64,6 @@ class Diagnosis(NamedTuple):
     assumption: Hint | None = None
 
 
-def build_hints(
-    request: Request,
-    overlaid: Overlay,
-    settings: Settings,
-    *,
-    now: datetime,
-    providers: Mapping[str, Provider],
-) -> tuple[str, ...]:
-    """Return only the hints of `diagnose`. Programs for earlier releases call this."""
-    return diagnose(request, overlaid, settings, now=now, providers=providers).hints
-
-
 def diagnose(
     request: Request,
     overlaid: Overlay,

@@ -195,13 +195,8 @@ def is_live(obj: Raw) -> bool:
     return bool(obj.get("status") or (obj.get("metadata") or {}).get("uid"))
 
 
-def build(
-    base: Snapshot, documents: Iterable[Document], *, namespace: str, is_explicit: bool = False
-) -> Overlay:
-    """Overlay `documents` on `base`, in `namespace` unless they name one.
-
-    `is_explicit` has no effect. Programs that were written for the first releases pass it.
-    """
+def build(base: Snapshot, documents: Iterable[Document], *, namespace: str) -> Overlay:
+    """Overlay `documents` on `base`, in `namespace` unless they name one."""
     return merge(base, default_namespaces(documents, namespace))
 
 

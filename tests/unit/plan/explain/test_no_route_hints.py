@@ -33,10 +33,10 @@ PUBLIC = "knative-serving/knative-ingress-gateway"
 def hints(host: str, *objects: Raw) -> tuple[str, ...]:
     given = (config(enableGatewayApi=True), gateway(), runtime(), *objects)
     documents = [Document(obj, Origin("x.yaml", 1)) for obj in given]
-    laid = overlay.build(Snapshot({}), documents, namespace="team-a", is_explicit=True)
-    return no_route_hints.build_hints(
+    laid = overlay.build(Snapshot({}), documents, namespace="team-a")
+    return no_route_hints.diagnose(
         Request("GET", host, "/"), laid, Settings(), now=NOW, providers=registry.load_providers()
-    )
+    ).hints
 
 
 def test_the_nearest_served_hosts_are_named() -> None:

@@ -50,7 +50,7 @@ def _all(names: Iterable[str]) -> list[Raw]:
 def show(
     world: Snapshot, documents: list[Document], compat: str = "better", **options: Any
 ) -> builder.Preview:
-    laid = overlay.build(world, documents, namespace="default", is_explicit=False)
+    laid = overlay.build(world, documents, namespace="default")
     settings = Settings(compat=Compat.parse(compat), fresh=laid.fresh)
     return builder.build_preview(laid, settings, now=NOW, providers=PROVIDERS, **options)
 
@@ -323,7 +323,7 @@ def written(*texts: str) -> list[Document]:
 
 
 def whole(world: Snapshot, documents: list[Document]) -> builder.Preview:
-    laid = overlay.build(world, documents, namespace="default", is_explicit=False)
+    laid = overlay.build(world, documents, namespace="default")
     settings = Settings(fresh=laid.fresh, write=frozenset({"routes", "workloads"}))
     return builder.build_preview(laid, settings, now=NOW, providers=PROVIDERS)
 

@@ -6,7 +6,7 @@ weights, Host, path and headers must equal those of Istio's VirtualServices.
 
 from __future__ import annotations
 
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 from datetime import UTC, datetime
 from typing import Any
 
@@ -14,6 +14,7 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Ref, controller_of, group_of
 from ingressctl.cli import plugins
 from ingressctl.core.kinds import KNATIVE_SERVICE

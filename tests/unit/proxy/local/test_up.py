@@ -44,7 +44,7 @@ def configuration(**ingress: Any) -> dict[str, Any]:
 
 def lost(*objects: dict[str, Any]) -> tuple[str, ...]:
     documents = [Document(obj, Origin("m.yaml", 1)) for obj in objects]
-    laid = overlay.build(Snapshot({}), documents, namespace="default", is_explicit=False)
+    laid = overlay.build(Snapshot({}), documents, namespace="default")
     read = LoadedInput(laid, Settings(assume="ready"), registry.load_providers())
     up = UpRunner(
         UpOptions(load=lambda: read),

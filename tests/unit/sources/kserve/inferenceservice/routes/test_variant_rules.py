@@ -1,10 +1,10 @@
 """Tags, mirrors and sticky cookies as a service changes."""
 
 import copy
-from dataclasses import replace
 
 import pytest
 
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Ref, owner_of, ref_of
 from ingressctl.cli import plugins
 from ingressctl.core.snapshot import Reader

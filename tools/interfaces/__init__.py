@@ -1,1 +1,0 @@
-"""Record the public interfaces, and check that the released ones still exist."""

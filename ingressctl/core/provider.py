@@ -93,6 +93,35 @@ class Readiness(Value, frozen=True, rename={"requeue_after": "again"}):
     wait: GatewayWait | None = None
     """What the gateway still has to do, unless it has rejected the route."""
 
+    @classmethod
+    def accepted(cls) -> Readiness:
+        """The gateway serves the route."""
+        return cls(ready=True)
+
+    @classmethod
+    def unready(
+        cls,
+        reason: str,
+        message: str,
+        requeue_after: float | None = None,
+        *,
+        wait: GatewayWait | None = None,
+    ) -> Readiness:
+        """The gateway does not serve the route."""
+        return cls(False, reason, message, requeue_after, wait)
+
+    @classmethod
+    def unknown(
+        cls,
+        reason: str,
+        message: str,
+        requeue_after: float | None = None,
+        *,
+        wait: GatewayWait | None = None,
+    ) -> Readiness:
+        """The gateway has not said whether it serves the route as it is now."""
+        return cls(None, reason, message, requeue_after, wait)
+
 
 def empty_output() -> ProviderOutput:
     """Return an empty output."""

@@ -1,10 +1,12 @@
-"""Reconcile one object: run its source, decide what is served, translate it and diff.
+"""Reconcile one object, and compare the result with what is stored.
 
-The controller and the simulation both call `reconcile_one`.
+The controller and the simulation both call `reconcile_one`. It runs the four `stages` once for each
+provider that serves the object, which is usually one.
 """
 
 from __future__ import annotations
 
+import copy
 from collections.abc import Mapping
 from datetime import datetime
 from typing import Any, Protocol
@@ -14,19 +16,14 @@ from ingressctl.api.refs import (
     Owner,
     Raw,
     Ref,
-    is_terminating,
     owner_of,
-    ref_of,
-    uid_of,
 )
 from ingressctl.api.schemas import shapes
-from ingressctl.core import losses
 from ingressctl.core.kinds import SERVICE
-from ingressctl.core.provider import Provider, ProviderOutput, empty_output
+from ingressctl.core.provider import Provider, ProviderOutput
 from ingressctl.core.results.gateway_waits import GatewayWait
 from ingressctl.core.results.outcome import (
     KEEP_ALL,
-    PRUNE_PUBLIC,
     Finding,
     Outcome,
     Patch,
@@ -36,23 +33,18 @@ from ingressctl.core.results.outcome import (
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Claimant, Kind, Lookup, Reader, Snapshot
 from ingressctl.core.source.interface import Reconcile
-from ingressctl.core.source.write_policy import ROUTED, WritePolicy
+from ingressctl.core.source.write_policy import ROUTED, Translator, WritePolicy
 from ingressctl.core.status import conditions, route_record, route_status
 from ingressctl.core.values import Value
-from ingressctl.reconcile import adoption, leftovers, provider_passes, registry
+from ingressctl.reconcile import leftovers, provider_passes, registry, stages
 from ingressctl.reconcile.diff import (
     exact_updates,
-    external_weights,
     shared_sync,
-    staging,
 )
 from ingressctl.reconcile.diff.sync_and_prune import SyncResult, compute_changes
 from ingressctl.reconcile.provider_passes import ProviderPass
 from ingressctl.reconcile.served import (
-    decision,
-    exposure,
     ingress_protections,
-    policy_attachment,
     retention,
 )
 from ingressctl.reconcile.served.state import NOTHING, Served
@@ -188,13 +180,9 @@ def reconcile_one(
     reader = Reader(snapshot, settings, providers=providers, claimants=CLAIMANTS)
     owner = owner_of(obj)
     obj = route_status.decode(obj, is_shared=settings.controller.shares_status)
-    primary = _run_pass(obj, reconcile, reader, now)
-    if refusal := primary.served.refused_move:
-        reader.pinned_provider = refusal.provider
-        primary = _run_pass(obj, reconcile, reader, now)
-        primary = replace(primary, served=ingress_protections.warn(primary.served, refusal.finding))
+    primary, reader = _run_primary_pass(obj, reconcile, reader, now)
     additional = tuple(
-        _run_pass(obj, reconcile, reader.for_additional_provider(name), now)
+        stages.run(obj, reconcile, reader.for_additional_provider(name), now)
         for name in source_registry.list_additional_providers(obj, reader)
     )
     merged = provider_passes.merge(primary, additional, reader)
@@ -226,51 +214,23 @@ def reconcile_one(
     )
 
 
-def _run_pass(obj: Raw, reconcile: Reconcile, reader: Reader, now: datetime) -> ProviderPass:
-    """Run the source, the restrictions and the translation for one provider."""
-    owner, settings = owner_of(obj), reader.settings
-    outcome = adoption.wait_for_owner(obj, reader) or reconcile(obj, reader=reader, now=now)
-    outcome = drop_routes_to_unowned(outcome, owner, reader)
-    policy = source_registry.get_write_policy(owner.ref.group_kind, settings)
-    # After a crash, the stored routes of any provider may have to be withdrawn.
-    if outcome.is_fallback and not policy.is_foreign:
-        policy = replace(policy, translates_routes=False)
-    if policy.stops_on_deletion and is_terminating(obj):
-        outcome = replace(outcome, children=())
+def _run_primary_pass(
+    obj: Raw, reconcile: Reconcile, reader: Reader, now: datetime
+) -> tuple[ProviderPass, Reader]:
+    """Return the pass of the object's main provider, and the reader that selects that provider.
 
-    served = decision.decide(obj, outcome, reader, policy, now)
-    output = emit(served.outcome, reader, policy)
-    if output.failure:  # nothing replaces the stored routes, so decide again with those
-        served = decision.decide(obj, _mark_provider_failed(outcome, output), reader, policy, now)
-    elif not output.shared.is_empty:
-        served = served.with_outcome(shared=served.outcome.shared.merge(output.shared))
-    if not policy.translates_routes:
-        served, output = policy_attachment.defer_routes(served, output, reader, now)
-    served = exposure.close(served, output.objects, reader)
-    withdrawals = served.outcome.withdrawals
-    output, has_more_stages = staging.select_stages(obj, output, reader, now, withdrawals)
-    served, output = _add_retained(served, output, reader)
-    provider = reader.additional_provider or outcome.provider
-    return ProviderPass(provider, served, output, policy, has_more_stages)
-
-
-def _add_retained(
-    served: Served, output: ProviderOutput, reader: Reader
-) -> tuple[Served, ProviderOutput]:
-    """Complete the provider's output with the final xDS routes and the edited route objects."""
-    output = external_weights.with_live_weights(served.obj, output, reader)
-    emitted = set(map(ref_of, output.objects)) if served.edited else ()
-    keep = served.outcome.keep
-    edited = [obj for ref, obj in served.edited.items() if ref not in emitted and keep.retains(ref)]
-    if edited:  # they still point to their old backends
-        served = served.with_outcome(deletes=())
-    return served, replace(
-        output,
-        owner=served.proxied[0].owner if served.proxied else output.owner,
-        objects=(*output.objects, *edited),
-        routes=served.proxied,
-        findings=(*losses.drop_defaults(output.findings), *served.findings),
-    )
+    It is the configured provider, unless a move to it would drop a protection. The object then
+    stays with the previous one, whose routes must still follow its spec.
+    """
+    configured = stages.run(obj, reconcile, reader, now)
+    refusal = configured.served.refused_move
+    if refusal is None:
+        return configured, reader
+    pinned = copy.copy(reader)  # it shares the recorded lookups and delays
+    pinned.pinned_provider = refusal.provider
+    previous = stages.run(obj, reconcile, pinned, now)
+    warned = ingress_protections.warn(previous.served, refusal.finding)
+    return replace(previous, served=warned), pinned
 
 
 def reconcile_after_crash(obj: Raw, *, reader: Reader, now: datetime) -> Outcome:
@@ -284,41 +244,6 @@ def reconcile_after_crash(obj: Raw, *, reader: Reader, now: datetime) -> Outcome
     source = source_registry.find_source(obj)
     route_kinds = source.restrictions.own_route_kinds if source else ()
     return replace(outcome, route_kinds=route_kinds, is_fallback=True)
-
-
-def _mark_provider_failed(outcome: Outcome, output: ProviderOutput) -> Outcome:
-    """Keep the existing routes and backends, and report the failure in the status."""
-    status, kind = outcome.status, outcome.ready_condition
-    if status is not None and kind:
-        status = conditions.mark_false(
-            status, kind, reason=output.failure_reason, message=output.failure
-        )
-    warnings = tuple(event for event in outcome.events if event.type == "Warning")
-    keep = replace(outcome.keep, everything=True)
-    return replace(
-        outcome, status=status, events=warnings, deletes=(), keep=keep, gateway_wait=None
-    )
-
-
-def drop_routes_to_unowned(outcome: Outcome, owner: Owner, reader: Reader) -> Outcome:
-    """Drop the routes if a backend Service's name is taken by another owner.
-
-    Routing to that Service would expose a workload that its owner never asked to expose.
-    """
-    services = (
-        child.ref
-        for child in outcome.children
-        if child.part in reader.settings.write and child.ref.kind == "Service"
-    )
-    if not outcome.routes or all(_can_route_to(ref, owner, reader) for ref in services):
-        return outcome
-    return replace(outcome, routes=(), keep=PRUNE_PUBLIC)
-
-
-def _can_route_to(ref: Ref, owner: Owner, reader: Reader) -> bool:
-    """Return whether the Service is absent, exists only in manifests, or is the owner's."""
-    stored = reader.get(ref)
-    return stored is None or not uid_of(stored) or owner.controls(stored)
 
 
 def sync_managed_parts(
@@ -338,6 +263,7 @@ def sync_managed_parts(
     """
     parts = reader.settings.write
     routes = "routes" in parts
+    deletes_children = "workloads" in parts or policy.translator is Translator.SOURCE
     is_exact = policy.child_updates == "merge-patch"
     children = (
         {**child.body, "status": child.assumed}
@@ -355,16 +281,6 @@ def sync_managed_parts(
         kinds=kinds if routes else (),
         keep=outcome.keep,
         reader=reader,
-        obsolete=outcome.deletes if "workloads" in parts or policy.translates_routes else (),
+        obsolete=outcome.deletes if deletes_children else (),
         exact={child.ref for child in outcome.children if is_exact},
     )
-
-
-def emit(outcome: Outcome, reader: Reader, policy: WritePolicy = ROUTED) -> ProviderOutput:
-    """Translate the outcome's routes into provider objects."""
-    if policy.translates_routes:
-        owner = outcome.routes[0].owner if outcome.routes else empty_output().owner
-        return ProviderOutput(owner, outcome.objects or (), outcome.routes)
-    if not outcome.routes:
-        return empty_output()
-    return reader.providers[outcome.provider].emit(outcome.routes, reads=reader)

@@ -16,6 +16,7 @@ from ingressctl.core.kinds import ENDPOINT_SLICE, SECRET, SERVICE
 from ingressctl.core.model import Route
 from ingressctl.core.results.outcome import PrunePolicy
 from ingressctl.core.source.cluster_local import is_marked_private
+from ingressctl.core.source.write_policy import Translator
 from ingressctl.core.status import route_record
 from ingressctl.reconcile.pipeline import ReconcileResult
 
@@ -147,7 +148,7 @@ class RoutePublisher:
 
     def find_unacknowledged(self, result: ReconcileResult) -> frozenset[Ref]:
         """Return a set with the owner if proxies have not acknowledged its latest routes."""
-        if result.policy.translates_routes:  # it waits for probes instead, or has no routes
+        if result.policy.translator is Translator.SOURCE:  # it waits for probes instead
             return frozenset()
         if self._sink is None or not self._sink.has_unacked_routes(result.ref):
             return frozenset()

@@ -236,7 +236,7 @@ class Outcome(Value, frozen=True, rename=_RELEASED_NAMES):
     rollout: RolloutState | None = None
     """The progressive rollout for the controller to advance."""
     objects: tuple[Raw, ...] | None = None
-    """The provider's objects, from a source whose write policy has `translates_routes`."""
+    """The provider's objects, from a source whose write policy has `Translator.SOURCE`."""
     route_kinds: tuple[Kind, ...] = ()
     """The kinds of owned objects that are pruned if they are missing from `objects`."""
     probes: tuple[ProbeRequest, ...] = ()

@@ -2,19 +2,26 @@
 
 from __future__ import annotations
 
+from enum import Enum, auto
 from typing import Literal
 
+from ingressctl.api.records import replace
 from ingressctl.core.values import Value
+
+
+class Translator(Enum):
+    """Who turns a source's routes into the objects of a gateway."""
+
+    PROVIDER = auto()
+    """The pipeline calls a provider. Writes and deletions then wait for the gateway to settle."""
+    SOURCE = auto()
+    """The source returns `Outcome.objects` itself, and verifies them with probes instead."""
 
 
 class WritePolicy(Value, frozen=True):
     """The rules that the pipeline, the write planner and the controller apply to one kind."""
 
-    translates_routes: bool = False
-    """Whether the source returns the provider's objects itself, in `Outcome.objects`.
-
-    It then verifies them with probes, so its writes and deletions wait for no settle time.
-    """
+    translator: Translator = Translator.PROVIDER
     child_updates: Literal["apply", "merge-patch"] = "apply"
     """Server-side apply, or a merge patch that also removes the fields of other managers."""
     stops_on_deletion: bool = False
@@ -28,18 +35,26 @@ class WritePolicy(Value, frozen=True):
     serves_routes: bool = True
     """Whether objects count in the route metrics, and proxies wait for them at startup."""
 
+    def for_fallback(self) -> WritePolicy:
+        """Return the policy for an object whose source crashed or could not run.
+
+        The source has translated nothing, so the pipeline must find the stored routes of every
+        provider itself, in case they have to be closed. Another controller's routes are left alone.
+        """
+        return self if self.is_foreign else replace(self, translator=Translator.PROVIDER)
+
 
 ROUTED = WritePolicy()
 """A provider translates the routes, and backends outlive the routes that use them."""
 
-TRANSLATED = WritePolicy(translates_routes=True)
+TRANSLATED = WritePolicy(translator=Translator.SOURCE)
 """The source calls a provider's adapter and probes the gateways."""
 
-FOREIGN = WritePolicy(translates_routes=True, is_foreign=True)
+FOREIGN = WritePolicy(translator=Translator.SOURCE, is_foreign=True)
 """Another controller writes the routes and the status. The source only adds xDS routes."""
 
 MANAGED = WritePolicy(
-    translates_routes=True,
+    translator=Translator.SOURCE,
     child_updates="merge-patch",
     stops_on_deletion=True,
     requires_all_inputs=True,

@@ -115,7 +115,7 @@ def check_readiness(obj: Raw, route: Route, provider: str, reader: Reader) -> Re
     hop = select_declared(obj, provider, reader)
     if hop is not None and any(group.has_public_entry for group in route.groups):
         if text := describe_outage(hop, reader):
-            return Readiness(False, UNAVAILABLE, text)
+            return Readiness.unready(UNAVAILABLE, text)
         route = hop_routes.build_outer(route, hop, find_traits(provider, reader))
     return reader.providers[provider].readiness(route, reads=reader)
 

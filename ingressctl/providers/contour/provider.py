@@ -120,7 +120,7 @@ class Contour(Extensions):
             verdict = status.MISSING if proxy is None else status.check_readiness(proxy)
             if not verdict.ready:
                 return verdict
-        return Readiness(True)
+        return Readiness.accepted()
 
     def _lower(
         self, routes: tuple[Route, ...], reader: Reader

@@ -9,8 +9,7 @@ from ingressctl.core.status import conditions
 from ingressctl.providers.contour import http_proxy
 
 REQUEUE_SECONDS = 1.0
-MISSING = Readiness(
-    False,
+MISSING = Readiness.unready(
     "HTTPProxyNotCreated",
     "HTTPProxy is not created yet",
     REQUEUE_SECONDS,
@@ -28,21 +27,21 @@ def check_readiness(proxy: Raw) -> Readiness:
     name, valid = f"HTTPProxy {proxy['metadata']['name']}", _get_valid_condition(proxy)
     if not valid:
         message = f"{name} is waiting for a Contour with class {http_proxy.get_class(proxy)}"
-        return Readiness(
-            False, "HTTPProxyNotReconciled", message, REQUEUE_SECONDS, wait=GatewayWait.FIRST_REPORT
+        return Readiness.unready(
+            "HTTPProxyNotReconciled", message, REQUEUE_SECONDS, wait=GatewayWait.FIRST_REPORT
         )
     observed, generation = valid.get("observedGeneration"), proxy["metadata"].get("generation")
     if observed and generation and observed != generation:
         message = f"status is for generation {observed}, but {name} is at {generation}"
-        return Readiness(
-            None, "StatusOutdated", message, REQUEUE_SECONDS, wait=GatewayWait.CURRENT_REPORT
+        return Readiness.unknown(
+            "StatusOutdated", message, REQUEUE_SECONDS, wait=GatewayWait.CURRENT_REPORT
         )
     if valid.get("status") == "True":
-        return Readiness(True)
+        return Readiness.accepted()
     errors = valid.get("errors") or (valid,)
     message = "; ".join(dict.fromkeys(str(error.get("message") or "") for error in errors))
     reason = str(errors[0].get("reason") or "HTTPProxyInvalid")
-    return Readiness(False, reason, f"{name} is invalid: {message}", REQUEUE_SECONDS)
+    return Readiness.unready(reason, f"{name} is invalid: {message}", REQUEUE_SECONDS)
 
 
 def _get_valid_condition(proxy: Raw) -> Raw:

@@ -94,7 +94,7 @@ class Envoy(Extensions):
 
     def readiness(self, route: Route, *, reads: Reader) -> Readiness:
         """Return ready. The xDS server reports rejected configuration separately."""
-        return Readiness(True)
+        return Readiness.accepted()
 
 
 def _check_certificates(route: Route, reader: Reader) -> Iterable[Finding]:

@@ -28,17 +28,17 @@ _PUBLISHED = ("url", "template", "shared")
 def check_readiness(route: Route, reader: Reader) -> Readiness:
     """Return whether the Gateways serve the hosts of the owner's own URL with its scheme."""
     if route.ref.name != route.owner.ref.name or not reader.is_enabled(Switch.READY_REQUIRES_ROUTE):
-        return Readiness(True)
+        return Readiness.accepted()
     text = reader.config(reader.settings.config_namespace, configmaps.NAME, "ingress")
     if configmaps.find_url_scheme(text) != "https":
-        return Readiness(True)
+        return Readiness.accepted()
     for group in route.groups if route.is_exposed else ():
         public = (host for host in group.hosts if (host.kind, host.reach) == ("exact", "public"))
         hosts = [host.name for host in public if host.origin in _PUBLISHED]
         for entry in group.entries:
             if problem := describe_unserved(entry.name, hosts, reader):
-                return Readiness(False, REASON, problem, 1.0, wait=GatewayWait.LISTENER)
-    return Readiness(True)
+                return Readiness.unready(REASON, problem, 1.0, wait=GatewayWait.LISTENER)
+    return Readiness.accepted()
 
 
 def has_listener(entry: str, host: str, namespace: str, reader: Reader) -> bool | None:

@@ -14,8 +14,8 @@ from ingressctl.core.snapshot import Reader
 from ingressctl.core.status import conditions
 from ingressctl.providers.gateway_api import emit, route_conditions, service_parents
 
-NO_PARENT = Readiness(
-    False, "ParentStatusNotAvailable", "HttpRouteNotReady", 1.0, wait=GatewayWait.FIRST_REPORT
+NO_PARENT = Readiness.unready(
+    "ParentStatusNotAvailable", "HttpRouteNotReady", 1.0, wait=GatewayWait.FIRST_REPORT
 )
 REQUIRED_CONDITIONS = ("Accepted", "ResolvedRefs")
 
@@ -24,7 +24,7 @@ def check_readiness(route: Route, name: str, *, reader: Reader) -> Readiness:
     """Return whether the named HTTPRoute is accepted by its Gateways."""
     obj = reader.get(Ref("gateway.networking.k8s.io", "HTTPRoute", route.ref.namespace, name))
     if obj is None or "status" not in obj:
-        return Readiness(True) if reader.assumes_ready(route.owner.ref) else NO_PARENT
+        return Readiness.accepted() if reader.assumes_ready(route.owner.ref) else NO_PARENT
     parents = (obj.get("status") or {}).get("parents") or ()
     if not parents:
         return NO_PARENT
@@ -35,7 +35,7 @@ def check_readiness(route: Route, name: str, *, reader: Reader) -> Readiness:
         for condition in parent.get("conditions") or ():
             if condition.get("status") == "False":
                 return _build_rejection(condition)
-    return Readiness(True)
+    return Readiness.accepted()
 
 
 def _check_parents(obj: Raw, route: Route, parents: Iterable[Mapping[str, Any]]) -> Readiness:
@@ -65,7 +65,7 @@ def _check_parents(obj: Raw, route: Route, parents: Iterable[Mapping[str, Any]])
         is_blocking = failure.is_current and route_conditions.blocks_readiness(failure.condition)
         if is_blocking and name in gateways | services:
             return _build_rejection(failure.condition)
-    return Readiness(True)
+    return Readiness.accepted()
 
 
 def _rank_entry(entry: Raw, obj: Raw) -> tuple[bool, bool, bool]:
@@ -80,8 +80,7 @@ def _check_parent(parent: Mapping[str, Any], generation: object) -> Readiness:
     for kind in REQUIRED_CONDITIONS:
         condition = by_type.get(kind)
         if condition is None:
-            return Readiness(
-                False,
+            return Readiness.unready(
                 f"{kind}NotReported",
                 f"HTTPRoute has no {kind} condition",
                 1.0,
@@ -90,15 +89,17 @@ def _check_parent(parent: Mapping[str, Any], generation: object) -> Readiness:
         observed = condition.get("observedGeneration")
         if observed is not None and generation is not None and observed != generation:
             message = f"HTTPRoute is at generation {generation}, but its status is for {observed}"
-            return Readiness(None, "StatusOutdated", message, 1.0, wait=GatewayWait.CURRENT_REPORT)
+            return Readiness.unknown(
+                "StatusOutdated", message, 1.0, wait=GatewayWait.CURRENT_REPORT
+            )
         if condition.get("status") == "False":
             return _build_rejection(condition)
         if condition.get("status") != "True":
             message = str(condition.get("message") or "")
-            return Readiness(None, str(condition.get("reason") or kind), message, 1.0)
-    return Readiness(True)
+            return Readiness.unknown(str(condition.get("reason") or kind), message, 1.0)
+    return Readiness.accepted()
 
 
 def _build_rejection(condition: Mapping[str, Any]) -> Readiness:
     message = str(condition.get("message") or "")
-    return Readiness(False, str(condition.get("reason") or ""), message, 1.0)
+    return Readiness.unready(str(condition.get("reason") or ""), message, 1.0)

@@ -77,9 +77,9 @@ class Ingress(Extensions):
         }
         absent = sorted(name for name in required if name and name not in known)
         if not known or not absent:
-            return Readiness(True)
+            return Readiness.accepted()
         message = f"IngressClass {absent[0]} does not exist, so no controller serves the Ingress"
-        return Readiness(False, "IngressClassNotFound", message, REQUEUE_SECONDS)
+        return Readiness.unready("IngressClassNotFound", message, REQUEUE_SECONDS)
 
 
 def _omit_implied_redirect(routes: tuple[Route, ...], reader: Reader) -> tuple[Route, ...]:

@@ -23,23 +23,23 @@ def check_readiness(route: Route, reader: Reader) -> Readiness:
     owner = route.owner.ref
     is_component = owner.group_kind == inferenceservices.KIND and route.ref.name != owner.name
     if is_component or not reader.is_enabled(Switch.READY_REQUIRES_ROUTE):
-        return Readiness(True)
+        return Readiness.accepted()
     hosts = _list_url_hosts(route)
     if not hosts:
-        return Readiness(True)
+        return Readiness.accepted()
     entries = (entry for group in route.groups for entry in group.entries)
     names = sorted({entry.name for entry in entries if entry.reach == "public"})
     namespace = route.ref.namespace
     stored = [gateways.find(gateways.qualify_name(name, namespace), reader) for name in names]
     if not stored or None in stored:
-        return Readiness(True)
+        return Readiness.accepted()
     servers = [server for obj in filter(None, stored) for server in gateways.list_servers(obj)]
     config = reader.config(reader.settings.config_namespace, configmaps.NAME, "ingress")
     is_https = configmaps.find_url_scheme(config) == "https"
     problems = [describe((host,), namespace, names, servers, is_https=is_https) for host in hosts]
     if all(problems):
-        return Readiness(False, HOST_NOT_ON_GATEWAY, problems[0], wait=GatewayWait.LISTENER)
-    return Readiness(True)
+        return Readiness.unready(HOST_NOT_ON_GATEWAY, problems[0], wait=GatewayWait.LISTENER)
+    return Readiness.accepted()
 
 
 def describe(

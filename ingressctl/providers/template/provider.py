@@ -177,8 +177,8 @@ class TemplateProvider(Extensions):
                     return verdict
             if missing := self._find_missing(route, kind, owned, reads):
                 reason, message = f"{rule.kind}NotCreated", f"{missing} is not created yet"
-                return Readiness(None, reason, message, 1.0, wait=GatewayWait.FIRST_REPORT)
-        return Readiness(True)
+                return Readiness.unknown(reason, message, 1.0, wait=GatewayWait.FIRST_REPORT)
+        return Readiness.accepted()
 
     def _find_missing(
         self, route: Route, kind: Kind, owned: list[Raw], reader: Reader

@@ -192,8 +192,7 @@ def check_readiness(obj: Raw, rule: definition.Readiness) -> Readiness:
     ]
     matching = [item for item in conditions if item.get("type") == rule.condition]
     if not matching:
-        return Readiness(
-            None,
+        return Readiness.unknown(
             f"{rule.condition}NotReported",
             "no router has reported status yet",
             1.0,
@@ -201,10 +200,10 @@ def check_readiness(obj: Raw, rule: definition.Readiness) -> Readiness:
         )
     if any(is_outdated({**obj, "status": item}) for item in (obj["status"], *matching)):
         message = f"the status of {ref_of(obj)} is for an earlier generation"
-        return Readiness(None, "StatusOutdated", message, 1.0, wait=GatewayWait.CURRENT_REPORT)
+        return Readiness.unknown("StatusOutdated", message, 1.0, wait=GatewayWait.CURRENT_REPORT)
     failing = next((item for item in matching if item.get("status") != "True"), None)
     if failing is None:
-        return Readiness(True)
-    return Readiness(
-        False, str(failing.get("reason") or ""), str(failing.get("message") or ""), 1.0
+        return Readiness.accepted()
+    return Readiness.unready(
+        str(failing.get("reason") or ""), str(failing.get("message") or ""), 1.0
     )

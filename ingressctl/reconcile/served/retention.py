@@ -15,7 +15,7 @@ from ingressctl.core.control_annotations import is_paused
 from ingressctl.core.results.outcome import Outcome
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.interface import Source
-from ingressctl.core.source.write_policy import WritePolicy
+from ingressctl.core.source.write_policy import Translator, WritePolicy
 from ingressctl.core.status import route_record
 from ingressctl.extensions.kingress import adapter_registry
 from ingressctl.extensions.second_hop import envoy_hop, hop_routes, hop_usage
@@ -32,22 +32,26 @@ def merge(
     if is_paused(obj):
         outcome = replace(outcome, keep=replace(outcome.keep, everything=True, frozen=True))
     source, keep = registry.find_source(obj), outcome.keep
-    kinds = outcome.route_kinds
-    if not policy.translates_routes:
-        kinds += _list_provider_kinds(obj, outcome.provider, reader)
-    provider = reader.providers.get(outcome.provider)
-    is_proxied = policy.translates_routes or (provider is not None and not provider.kinds)
-    served = Served(obj, source, outcome, kinds)
-    if not policy.translates_routes:
-        served = _add_former_hosts(served, reader, now)
-    if is_proxied:
-        served = replace(served, proxied=served.outcome.routes)
+    served = Served(obj, source, outcome, outcome.route_kinds)
+    if policy.translator is Translator.SOURCE:
+        served = replace(served, proxied=outcome.routes)
     else:
-        served = _add_hop_routes(served, reader, now)
+        served = _add_provider_routes(served, reader, now)
     if not (keep.retains_any and _has_xds_provider(policy, reader)):
         return served
     new, kept = keep.select(_read_served(obj, source, reader), served.proxied)
     return replace(served, proxied=(*new, *kept), retained=frozenset(route.ref for route in kept))
+
+
+def _add_provider_routes(served: Served, reader: Reader, now: datetime | None) -> Served:
+    """Add the providers' kinds, the former hosts, and the routes that Envoy gets."""
+    name = served.outcome.provider
+    kinds = served.kinds + _list_provider_kinds(served.obj, name, reader)
+    served = _add_former_hosts(replace(served, kinds=kinds), reader, now)
+    provider = reader.providers.get(name)
+    if provider is not None and not provider.kinds:
+        return replace(served, proxied=served.outcome.routes)
+    return _add_hop_routes(served, reader, now)
 
 
 def _list_provider_kinds(obj: Raw, primary: str, reader: Reader) -> tuple[Kind, ...]:
@@ -126,7 +130,7 @@ def _recover(obj: Raw, source: Source | None, reader: Reader) -> Routes:
 def _has_xds_provider(policy: WritePolicy, reader: Reader) -> bool:
     names = (
         adapter_registry.list_enabled_adapters(reader)
-        if policy.translates_routes
+        if policy.translator is Translator.SOURCE
         else reader.providers
     )
     return any(not reader.providers[name].kinds for name in names)

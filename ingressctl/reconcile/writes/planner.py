@@ -19,6 +19,7 @@ from ingressctl.core.control_annotations import is_paused
 from ingressctl.core.results.outcome import Finding, Outcome, ReportRejection
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Reader, Snapshot
+from ingressctl.core.source.write_policy import Translator
 from ingressctl.core.status import conditions, route_record, route_status
 from ingressctl.finding_codes import codes
 from ingressctl.reconcile.admission import annotation_checks, visibility
@@ -90,7 +91,7 @@ def build_plan(
     if step.policy.requires_all_inputs and shared_writes.lacks_input(step, context):
         # A ConfigMap that cannot be read is not one with default values.
         return build_closing_plan(step, snapshot, settings)
-    if step.policy.translates_routes:
+    if step.policy.translator is Translator.SOURCE:
         plan = _plan_translated(obj, step, snapshot, settings, context=context, now=now)
     elif settings.controller.shares_status:
         decoded = route_status.decode(obj, is_shared=True)

@@ -6,7 +6,7 @@ import pytest
 
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Snapshot
-from ingressctl.core.source.write_policy import MANAGED, ROUTED, TRANSLATED
+from ingressctl.core.source.write_policy import MANAGED, ROUTED, TRANSLATED, Translator
 from ingressctl.reconcile import pipeline
 from ingressctl.sources import registry
 
@@ -42,5 +42,5 @@ def test_a_crashed_reconcile_does_not_count_as_translated():
     result = pipeline.reconcile_one(
         obj, pipeline.reconcile_after_crash, Snapshot.of([obj]), Settings(), now=datetime.now(UTC)
     )
-    assert not result.policy.translates_routes
+    assert result.policy.translator is Translator.PROVIDER
     assert result.outcome.keep.everything

@@ -204,5 +204,5 @@ class _Reconciler:
             and translation.pending is None
             and status.has_addresses(self._obj["status"], translation)
         ):
-            return Readiness(True)
+            return Readiness(is_ready=True)
         return self._gateways.check(ingress, translation.probes, self._reads)

@@ -30,7 +30,7 @@ from ingressctl.plan.explain.hints import (
 from ingressctl.plan.explain.hints.hint import Hint
 from ingressctl.plan.explain.hints.tag_selectors import TagSelector
 from ingressctl.plan.explain.model import Leaf
-from ingressctl.sources.kserve.inferenceservice.routes import variant_options
+from ingressctl.sources.kserve.inferenceservice import variant_options
 
 LATEST_TAG = "latest"
 

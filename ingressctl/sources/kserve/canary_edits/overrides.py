@@ -12,7 +12,7 @@ from ingressctl.api.records import replace
 from ingressctl.api.refs import annotations_of
 from ingressctl.core.control_annotations import WEIGHTS, is_external
 from ingressctl.core.source.canary_edits import CanaryError, Edit
-from ingressctl.sources.kserve.inferenceservice.routes.variant_options import MIRROR
+from ingressctl.sources.kserve.inferenceservice.variant_options import MIRROR
 
 _CANARY_FIELD = re.compile(r"""^["']?canary["']?: *["']?([\w-]+)""", re.MULTILINE)
 

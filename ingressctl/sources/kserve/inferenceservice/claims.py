@@ -28,9 +28,9 @@ from ingressctl.sources.kserve.common import (
     provider_moves,
     visibility,
 )
-from ingressctl.sources.kserve.inferenceservice import views
+from ingressctl.sources.kserve.inferenceservice import tags, views
 from ingressctl.sources.kserve.inferenceservice.reconcile import should_skip_update
-from ingressctl.sources.kserve.inferenceservice.routes import component_hosts, tag_hosts
+from ingressctl.sources.kserve.inferenceservice.routes import component_hosts
 
 
 def list_claims(obj: Raw, reader: Reader) -> tuple[Claim, ...]:
@@ -110,7 +110,7 @@ def _iter_standard_hosts(
     for component, _ in service.components:
         name = component_hosts.get_template_name(service, component, provider, reader)
         yield domain_templates.render_host(service, name, ingress, reader)
-    yield from tag_hosts.render(service, ingress, reader).by_tag.values()
+    yield from tags.read(service, "Standard", reader).hosts.values()
 
 
 def _iter_knative_hosts(

@@ -8,6 +8,7 @@ from ingressctl.api.kserve.inferenceservices import InferenceService
 from ingressctl.api.refs import Raw
 from ingressctl.api.switches import Switch
 from ingressctl.core import waits
+from ingressctl.core.provider import Readiness
 from ingressctl.core.results.outcome import Event
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.status.conditions import Conditions, Status, get_status
@@ -38,17 +39,18 @@ def format_not_created_reason(component: str) -> str:
     return f"{TITLE[component]} ingress not created"
 
 
-def mark_route_waiting(
+def describe_wait(
     conditions: Conditions, component: str, status: Status, reader: Reader
-) -> None:
-    """Record in IngressReady that a component is not ready. KServe leaves out the cause."""
+) -> Readiness:
+    """Return the verdict on routes that wait for a component. KServe leaves out the cause."""
     cause = conditions.get(READY[component])
-    if cause.get("status") != "False" and waits.is_reported_as_progress(reader):
-        status = "Unknown"
     details = [str(cause[key]) for key in ("reason", "message") if cause.get(key)]
     has_message = details and reader.is_enabled(Switch.READY_REQUIRES_ROUTE)
     message = ": ".join((READY[component], *details)) if has_message else ""
-    conditions.set("IngressReady", status, format_not_created_reason(component), message)
+    is_progress = cause.get("status") != "False" and waits.is_reported_as_progress(reader)
+    if is_progress or status == "Unknown":
+        return Readiness.unknown(format_not_created_reason(component), message)
+    return Readiness.unready(format_not_created_reason(component), message)
 
 
 def build_events(service: InferenceService, conditions: Conditions) -> tuple[Event, ...]:

@@ -24,6 +24,8 @@ from ingressctl.core.values import Value
 from ingressctl.sources.kserve.common import gateway_choice, gateways
 from ingressctl.sources.kserve.common.configuration import KServeConfig
 from ingressctl.sources.kserve.inferenceservice import readiness
+from ingressctl.sources.kserve.inferenceservice.tags import Tags
+from ingressctl.sources.kserve.inferenceservice.variant_options import VariantOptions
 
 DEPENDENTS = ("PredictorReady", "IngressReady")
 
@@ -87,6 +89,12 @@ class StatusDraft:
         self.fields["url"] = url
         self.fields["address"] = {**(self.fields.get("address") or {}), "url": address}
 
+    def report_unready(self, verdict: Readiness) -> None:
+        """Record in IngressReady why the routes do not serve."""
+        status: Status = "Unknown" if verdict.ready is None else "False"
+        self.conditions.set("IngressReady", status, verdict.reason, verdict.message)
+        self.gateway_wait = verdict.wait
+
     def dump(self) -> dict[str, Any]:
         """Return the complete status."""
         return {**self.fields, "conditions": self.conditions.dump()}
@@ -120,6 +128,9 @@ class RoutingContext(Value, frozen=True):
     labels: Mapping[str, str]
     draft: StatusDraft
     reader: Reader
+    tags: Tags
+    variants: VariantOptions
+    """The service's mirrors and sticky cookie."""
     forwarding: Forwarding | None = None
     stream_timeout: int | None = None
     """If the service streams its responses, the default seconds until one starts."""
@@ -139,13 +150,6 @@ class RoutingContext(Value, frozen=True):
         """Render pathTemplate for the service. Raises PathFault."""
         name, namespace = self.service.name, self.service.namespace
         return naming.render_path(self.ingress.pathTemplate, name=name, namespace=namespace)
-
-    def report_unready(self, verdict: Readiness, message: str) -> float:
-        """Record in IngressReady that a route is not accepted, and return the requeue delay."""
-        status: Status = "Unknown" if verdict.ready is None else "False"
-        self.draft.conditions.set("IngressReady", status, verdict.reason, message)
-        self.draft.gateway_wait = verdict.wait
-        return verdict.requeue_after or 1.0
 
     def check_readiness(self, route: Route) -> Readiness:
         """Return whether every gateway on the route's path serves it."""

@@ -1,4 +1,9 @@
-"""The routing phase: select the provider, build the mode's routes and run the passes."""
+"""The routing phase: select the provider, build the routes, report them, and run the passes.
+
+Each mode has one module that selects the routes and changes nothing (`standard_mode`,
+`knative_mode`), and one that writes the status from that selection (`standard_status`,
+`knative_status`).
+"""
 
 from __future__ import annotations
 
@@ -23,6 +28,8 @@ from ingressctl.sources.kserve.common import (
 )
 from ingressctl.sources.kserve.inferenceservice import (
     stopping,
+    tags,
+    variant_options,
 )
 from ingressctl.sources.kserve.inferenceservice.reconcile_state import (
     Forwarding,
@@ -30,7 +37,12 @@ from ingressctl.sources.kserve.inferenceservice.reconcile_state import (
     RoutingResult,
     StatusDraft,
 )
-from ingressctl.sources.kserve.inferenceservice.routes import knative_mode, standard_mode
+from ingressctl.sources.kserve.inferenceservice.routes import (
+    knative_mode,
+    knative_status,
+    standard_mode,
+    standard_status,
+)
 
 
 def run_routing_phase(
@@ -53,18 +65,34 @@ def run_routing_phase(
     if problem := provider_moves.check_routed(deployment_mode, ingress, reader):
         return _fail_routing(problem)
     context = RoutingContext(
-        service, config, ingress, provider, labels, draft, reader.over(desired_services)
+        service,
+        config,
+        ingress,
+        provider,
+        labels,
+        draft,
+        reader.over(desired_services),
+        tags=tags.read(service, deployment_mode, reader),
+        variants=variant_options.parse(service, reader),
     )
     context = _attach_extensions(context)
     if service.stopped:
         return stopping.reconcile_routes(context, deployment_mode), provider
-    if deployment_mode != "Standard":
-        context = replace(context, routed_components=_list_routed_components(service, reader))
-    step = standard_mode if deployment_mode == "Standard" else knative_mode
-    routing = _run_passes(step.reconcile_routes(context), context)
+    route = _route_standard if deployment_mode == "Standard" else _route_knative
+    routing = _run_passes(route(context), context)
     if not reader.is_enabled(Switch.PRUNE_STALE_ROUTES):
         routing = replace(routing, keep=KEEP_ALL)
     return routing, provider
+
+
+def _route_standard(context: RoutingContext) -> RoutingResult:
+    return standard_status.report(standard_mode.select_routes(context), context)
+
+
+def _route_knative(context: RoutingContext) -> RoutingResult:
+    routed = _list_routed_components(context.service, context.reader)
+    selection = knative_mode.select_route(replace(context, routed_components=routed))
+    return knative_status.report(selection)
 
 
 def _attach_extensions(context: RoutingContext) -> RoutingContext:

@@ -7,9 +7,9 @@ from ingressctl.api.kserve.releases import Feature
 from ingressctl.api.records import replace
 from ingressctl.api.switches import Switch
 from ingressctl.core.model import Rule, Service, WeightedBackend
-from ingressctl.sources.kserve.inferenceservice import service_ports
+from ingressctl.sources.kserve.inferenceservice import service_ports, variant_options
 from ingressctl.sources.kserve.inferenceservice.reconcile_state import RoutingContext
-from ingressctl.sources.kserve.inferenceservice.routes import variant_options, variant_rules
+from ingressctl.sources.kserve.inferenceservice.routes import variant_rules
 from ingressctl.sources.kserve.inferenceservice.workloads import canary_updates
 
 
@@ -39,12 +39,11 @@ def apply_weights(rules: tuple[Rule, ...], context: RoutingContext) -> tuple[Rul
     sticky cookie and mirrors.
     """
     weighted = _split_rules(rules, context)
-    options = variant_options.parse(context.service, context.reader)
-    if options is variant_options.UNSET:
+    if not context.tags.is_enabled and context.variants is variant_options.UNSET:
         return weighted
     expanded: list[Rule] = []
     for rule in weighted:
-        expanded += variant_rules.expand(rule, _name_splits(rule, context), options, context)
+        expanded += variant_rules.expand(rule, _name_splits(rule, context), context)
     return tuple(expanded)
 
 

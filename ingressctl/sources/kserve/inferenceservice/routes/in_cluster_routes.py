@@ -8,31 +8,41 @@ from ingressctl.api.kserve import rollouts
 from ingressctl.api.records import replace
 from ingressctl.core import naming
 from ingressctl.core.model import ANY, MESH, ROUTED, GatewayRef, Host, HostGroup, Match, Route, Rule
-from ingressctl.core.provider import InClusterSplit
+from ingressctl.core.provider import InClusterSplit, Readiness
+from ingressctl.core.values import Value
 from ingressctl.sources.kserve.common import domain_templates
 from ingressctl.sources.kserve.inferenceservice import in_cluster, readiness, service_ports
-from ingressctl.sources.kserve.inferenceservice.reconcile_state import RoutingContext, RoutingResult
+from ingressctl.sources.kserve.inferenceservice.reconcile_state import RoutingContext
 from ingressctl.sources.kserve.inferenceservice.routes import canary_weights, standard_routes
 
 _GRPC_SUFFIX = "grpc"
 
 
-def add_route(routing: RoutingResult, context: RoutingContext) -> RoutingResult:
-    """Add the in-cluster route, if the service has one, and include it in IngressReady."""
+class InClusterRoutes(Value, frozen=True):
+    """The desired route, or the names of the stored objects that stay instead, and the verdict."""
+
+    routes: tuple[Route, ...] = ()
+    kept_names: frozenset[str] = frozenset()
+    verdict: Readiness = Readiness.accepted()
+
+
+_NONE = InClusterRoutes()
+
+
+def select(context: RoutingContext) -> InClusterRoutes:
+    """Return the in-cluster route, if the service has one."""
     if context.reader.additional_provider:  # two routes for one Service would conflict in a mesh
-        return routing
+        return _NONE
     mechanism = in_cluster.select_mechanism(context.service, context.reader)
     if not mechanism and _should_keep_alias(context):
         mechanism = "gateway"
-    if not mechanism or routing.errors:
-        return routing
+    if not mechanism:
+        return _NONE
     if _should_wait_for_predictor(context):
         name = in_cluster.get_route_name(context.service)
-        names = routing.keep.names | {name, f"{name}-{_GRPC_SUFFIX}"}
-        return replace(routing, keep=replace(routing.keep, names=names))
+        return InClusterRoutes(kept_names=frozenset((name, f"{name}-{_GRPC_SUFFIX}")))
     route = _build_route(context, mechanism)
-    again = _check_readiness(route, context) or routing.requeue_after
-    return replace(routing, routes=(*routing.routes, route), requeue_after=again)
+    return InClusterRoutes((route,), verdict=_judge(route, context))
 
 
 def _should_wait_for_predictor(context: RoutingContext) -> bool:
@@ -97,13 +107,12 @@ def _split_rules(rules: tuple[Rule, ...], context: RoutingContext) -> tuple[Rule
     return canary_weights.apply_weights(rules, context)
 
 
-def _check_readiness(route: Route, context: RoutingContext) -> float | None:
-    """Report a route that is not accepted in IngressReady, and return the requeue delay."""
+def _judge(route: Route, context: RoutingContext) -> Readiness:
     verdict = context.reader.providers[context.provider].readiness(route, reads=context.reader)
-    if verdict.ready or not context.draft.conditions.is_true("IngressReady"):
-        return None
+    if verdict.ready:
+        return verdict
     message = f"the service mesh has not accepted route {route.ref.name}: {verdict.message}"
-    return context.report_unready(verdict, message)
+    return replace(verdict, message=message, requeue_after=verdict.requeue_after or 1.0)
 
 
 def _should_keep_alias(context: RoutingContext) -> bool:

@@ -1,57 +1,108 @@
-"""The routing phase in Knative mode: wait for components, route them, publish URLs."""
+"""Select the route that a Knative-mode service gets now, and judge whether it serves.
+
+`knative_routes` builds the route. Nothing here changes the status: `knative_status` writes it from
+the `Selection`.
+"""
 
 from __future__ import annotations
 
 from contextlib import suppress
-from urllib.parse import urlsplit, urlunsplit
+from typing import NamedTuple
 
-from ingressctl.api.formats.mappings import get_mapping
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Ref
 from ingressctl.api.switches import Switch
 from ingressctl.core import naming
 from ingressctl.core.kinds import KNATIVE_SERVICE
 from ingressctl.core.model import Route
-from ingressctl.core.results.outcome import KEEP_ALL, Finding, ReconcileFailure
+from ingressctl.core.provider import Readiness
+from ingressctl.core.results.outcome import KEEP_ALL, Finding, PrunePolicy
 from ingressctl.core.source import cluster_local
 from ingressctl.core.status import stored_routes
-from ingressctl.core.status.conditions import get_status
-from ingressctl.finding_codes import codes
+from ingressctl.core.status.conditions import Status, get_status
+from ingressctl.core.values import Value
 from ingressctl.sources.kserve.common import claim_priority, domain_templates, visibility
 from ingressctl.sources.kserve.inferenceservice import readiness
-from ingressctl.sources.kserve.inferenceservice.reconcile_state import RoutingContext, RoutingResult
+from ingressctl.sources.kserve.inferenceservice.reconcile_state import RoutingContext
 from ingressctl.sources.kserve.inferenceservice.routes import (
     component_hosts,
     knative_routes,
     knative_tags,
-    variant_options,
     variant_rules,
 )
 
 
-def reconcile_routes(context: RoutingContext) -> RoutingResult:
-    """Return the service's route, and set IngressReady, url and address in the draft."""
-    service = context.service
-    if context.ingress.disableIstioVirtualHost:
-        return _publish_component_url(context)
-    waiting, whole = _check_components(context), context
-    if waiting and context.reader.is_enabled(Switch.READY_REQUIRES_ROUTE):
-        context = context.omit_new_components()
-        service = context.service
+class Selection(Value, frozen=True):
+    """The desired route, whether the stored one must stay, and the verdict."""
+
+    context: RoutingContext
+    """The service as it is routed, which may lack the components that are still starting."""
+    wait: Readiness | None
+    """The verdict on the first unready component, if there is one."""
+    routes: tuple[Route, ...] = ()
+    keep: PrunePolicy = PrunePolicy()
+    exposure: knative_routes.Exposure | None = None
+    """Where the service is reached. It is None if it has no route, or if `path_error` is set."""
+    path_error: str = ""
+    verdict: Readiness = Readiness.accepted()
+    """Whether the gateway serves the route. It is asked only if no component is awaited."""
+    moves_url: bool = False
+    """Whether the URL of an unready service changes, because its visibility did."""
+    findings: tuple[Finding, ...] = ()
+
+
+class _VisibilityChange(NamedTuple):
+    """What an unready service cannot postpone."""
+
+    moves_url: bool = False
+    rebuilds_route: bool = False
+
+
+def select_route(whole: RoutingContext) -> Selection:
+    """Return the service's route. An unready service keeps its stored one, where that is safe."""
+    wait = _find_wait(whole)
+    if whole.ingress.disableIstioVirtualHost:
+        return Selection(whole, wait)
+    omits_new = wait and whole.reader.is_enabled(Switch.READY_REQUIRES_ROUTE)
+    context = whole.omit_new_components() if omits_new else whole
     try:
         path = knative_routes.render_path(context)
         _check_path(context, path)
     except naming.InvalidNameError as error:
-        return _handle_invalid_path(context, str(error))
+        return _keep_stored_route(Selection(context, wait, path_error=str(error)))
     host = _select_host(context, whole)
     exposure = knative_routes.Exposure(host, _is_local(whole, host), path)
-    _publish(context, exposure, waiting)
-    if not host or (waiting and not _must_rebuild(context, exposure)):
-        return RoutingResult((knative_routes.build_alias(context),), KEEP_ALL)
-    options = variant_options.parse(service, context.reader)
-    unsupported = tuple(variant_rules.report_unsupported(options, context)) if options.tags else ()
+    change = _find_visibility_change(context, exposure) if host and wait else _VisibilityChange()
+    selection = Selection(context, wait, exposure=exposure, moves_url=change.moves_url)
+    if not host or (
+        wait and not (change.rebuilds_route or knative_tags.has_withdrawn_tag(context))
+    ):
+        return _keep_stored_route(selection)
     route = knative_routes.build_route(context, exposure)
-    requeue_after = None if waiting else _check_route(context, route)
-    return RoutingResult((route,), findings=unsupported, requeue_after=requeue_after)
+    return replace(
+        selection,
+        routes=(route,),
+        verdict=Readiness.accepted() if wait else context.check_readiness(route),
+        findings=tuple(variant_rules.report_unsupported(context))
+        if context.tags.is_enabled
+        else (),
+    )
+
+
+def _keep_stored_route(selection: Selection) -> Selection:
+    return replace(
+        selection, routes=(knative_routes.build_alias(selection.context),), keep=KEEP_ALL
+    )
+
+
+def _find_wait(context: RoutingContext) -> Readiness | None:
+    conditions = context.draft.conditions
+    waiting = readiness.find_first_unready(dict(context.service.components), conditions)
+    if not waiting:
+        return None
+    has_failed = conditions.status(readiness.READY[waiting]) == "False"
+    status: Status = "False" if has_failed else "Unknown"
+    return readiness.describe_wait(conditions, waiting, status, context.reader)
 
 
 def _select_host(context: RoutingContext, whole: RoutingContext) -> str:
@@ -69,59 +120,36 @@ def _select_host(context: RoutingContext, whole: RoutingContext) -> str:
     return component_hosts.derive_knative_host(context.service, get_url, reader)
 
 
-def _must_rebuild(context: RoutingContext, exposure: knative_routes.Exposure) -> bool:
-    """Return whether an unready service cannot keep its stored route."""
-    return _update_visibility(context, exposure) or knative_tags.has_withdrawn_tag(context)
+def _find_visibility_change(
+    context: RoutingContext, exposure: knative_routes.Exposure
+) -> _VisibilityChange:
+    """Compare the stored route of an unready service with the visibility that it should have.
 
-
-def _check_route(context: RoutingContext, route: Route) -> float | None:
-    """If the gateway has not accepted the route, record why and return the requeue delay."""
-    verdict = context.check_readiness(route)
-    return None if verdict.ready else context.report_unready(verdict, verdict.message)
-
-
-def _check_components(context: RoutingContext) -> str:
-    """Return the first unready component and record it in IngressReady, or return ""."""
-    names = [name for name, _ in context.service.components]
-    waiting = readiness.find_first_unready(names, context.draft.conditions)
-    if waiting:
-        conditions = context.draft.conditions
-        failed = conditions.status(readiness.READY[waiting]) == "False"
-        readiness.mark_route_waiting(
-            conditions, waiting, "False" if failed else "Unknown", context.reader
-        )
-    return waiting
-
-
-def _update_visibility(context: RoutingContext, exposure: knative_routes.Exposure) -> bool:
-    """Update the URL of an unready service, and return whether its route must be rebuilt.
-
-    An unready service keeps its stored route. But earlier revisions keep serving after a failed
-    update, so a service that has been routed must still be able to become private, public or
-    protected.
+    Earlier revisions keep serving after a failed update, so a service that has been routed must
+    still be able to become private, public or protected.
     """
     service, reader = context.service, context.reader
     if "address" not in context.draft.fields or not reader.is_enabled(Switch.PRUNE_STALE_ROUTES):
-        return False
-    if exposure.local and _is_labeled_private(context):  # pruning removes the public hosts
-        _set_urls(context, exposure, keeps_address=True)
+        return _VisibilityChange()
+    # Pruning removes the public hosts of such a service, whatever is decided below.
+    is_closing = exposure.local and _is_labeled_private(context)
     served = stored_routes.list_served_hosts(service.raw, reader)
     if not reader.providers[context.provider].kinds and stored_routes.XDS not in served:
-        return False  # without a route record, the served hosts are unknown
+        return _VisibilityChange(moves_url=is_closing)  # without a record, the hosts are unknown
     internal = {host.name for host in domain_templates.list_internal_hosts(service, reader)}
     hosts: set[str] = set().union(*served.values())
     public = hosts - internal
     if not exposure.local and stored_routes.has_host(service.owner, exposure.host, reader):
         public.add(exposure.host)
     if exposure.local and public:  # otherwise pruning would delete its in-cluster hosts too
-        _set_urls(context, exposure, keeps_address=True)
-        return True
+        return _VisibilityChange(moves_url=True, rebuilds_route=True)
     is_outdated = not hosts if exposure.local else not public
     if is_outdated and not _has_serving_revisions(context):
-        return False
-    if is_outdated or exposure.local or exposure.host in public:
-        _set_urls(context, exposure, keeps_address=True)
-    return is_outdated or (bool(public) and _must_move_to_hop(context))
+        return _VisibilityChange(moves_url=is_closing)
+    return _VisibilityChange(
+        moves_url=is_outdated or exposure.local or exposure.host in public,
+        rebuilds_route=is_outdated or (bool(public) and _must_move_to_hop(context)),
+    )
 
 
 def _must_move_to_hop(context: RoutingContext) -> bool:
@@ -163,80 +191,3 @@ def _check_path(context: RoutingContext, path: str) -> None:
             f"pathTemplate {template!r} lacks {{{{ .Namespace }}}}; add it, or services with the "
             "same name in different namespaces would share a path"
         )
-
-
-def _handle_invalid_path(context: RoutingContext, text: str) -> RoutingResult:
-    """Keep the existing route. KServe only logs the error; a switch reports it."""
-    alias = (knative_routes.build_alias(context),)
-    if not context.reader.is_enabled(Switch.VALIDATE_PATH_TEMPLATE):
-        return RoutingResult(alias, KEEP_ALL)
-    context.draft.conditions.set("IngressReady", "False", "PathTemplateInvalid", text)
-    finding = Finding.of(
-        codes.INVALID_PATH_TEMPLATE,
-        context.service.ref,
-        text=text,
-        difference=Switch.VALIDATE_PATH_TEMPLATE,
-    )
-    return RoutingResult(
-        alias, KEEP_ALL, (finding,), (ReconcileFailure(text, "routes", "pathTemplate"),)
-    )
-
-
-def _publish(context: RoutingContext, exposure: knative_routes.Exposure, waiting: str) -> None:
-    """Set url, address and IngressReady once the entry component has a URL.
-
-    A compatibility switch delays this until all components are ready.
-    """
-    if not exposure.host or (waiting and context.reader.is_enabled(Switch.READY_REQUIRES_ROUTE)):
-        return
-    _set_urls(context, exposure)
-    context.draft.conditions.set("IngressReady", "True")
-
-
-def _select_internal_host(context: RoutingContext) -> str:
-    """Return the service's own host if the provider serves it, or else the entry component's."""
-    service = context.service
-    is_served = context.supports("local-entry")
-    name = service.name if is_served else service.object_name(service.entry)
-    return domain_templates.format_internal_host(service, name, context.reader)
-
-
-def _set_urls(
-    context: RoutingContext, exposure: knative_routes.Exposure, *, keeps_address: bool = False
-) -> None:
-    """Set url and address. A service that waits keeps its address, as a new one may not answer."""
-    internal = _select_internal_host(context)
-    if keeps_address:
-        published = get_mapping(context.draft.fields, "address").get("url")
-        internal = urlsplit(str(published or "")).hostname or internal
-    scheme = context.ingress.urlScheme
-    url = f"{scheme}://{exposure.host}"
-    if exposure.local and context.reader.is_enabled(Switch.NO_PRIVATE_PATH_ROUTES):
-        url = f"http://{internal}"
-    elif exposure.path:
-        url = f"{scheme}://{context.ingress.ingressDomain}{context.render_path()}"
-    if not exposure.path:
-        _overwrite_component_scheme(context)
-    context.draft.publish(url, f"http://{internal}")
-
-
-def _publish_component_url(context: RoutingContext) -> RoutingResult:
-    """Handle disableIstioVirtualHost: publish the entry component's URL, with no route."""
-    waiting = _check_components(context)
-    service = context.service
-    url = context.draft.get_component_url(service.entry)
-    if url and not (waiting and context.reader.is_enabled(Switch.READY_REQUIRES_ROUTE)):
-        parts = urlsplit(url)
-        address = domain_templates.format_internal_host(
-            service, service.object_name(service.entry), context.reader
-        )
-        published = urlunsplit(parts._replace(scheme=context.ingress.urlScheme))
-        _overwrite_component_scheme(context)
-        context.draft.publish(published, f"http://{address}")
-        context.draft.conditions.set("IngressReady", "True")
-    return RoutingResult()
-
-
-def _overwrite_component_scheme(context: RoutingContext) -> None:
-    if not context.reader.is_enabled(Switch.KEEP_COMPONENT_SCHEME):
-        context.draft.overwrite_scheme(context.service.entry, context.ingress.urlScheme)

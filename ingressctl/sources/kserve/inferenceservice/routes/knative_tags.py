@@ -21,7 +21,7 @@ from ingressctl.core.model import RewriteHost, Rule
 from ingressctl.core.routing import knative_hosts
 from ingressctl.core.status import conditions, stored_routes
 from ingressctl.sources.kserve.inferenceservice.reconcile_state import RoutingContext
-from ingressctl.sources.kserve.inferenceservice.routes import variant_options, variant_rules
+from ingressctl.sources.kserve.inferenceservice.routes import variant_rules
 
 _TAGS = ("latest", "prev")
 
@@ -31,9 +31,8 @@ def expand(rule: Rule, component: str, context: RoutingContext) -> tuple[Rule, .
     hosts = _select_tag_hosts(component, context)
     if not hosts:
         return (rule,)
-    header = variant_options.parse(context.service, context.reader).header
     variants = dict.fromkeys(hosts, rule.splits[0])
-    tagged = variant_rules.build_header_rules(rule, variants, header, context)
+    tagged = variant_rules.build_header_rules(rule, variants, context)
     return (*(rewrite_host(item, hosts[item.tag]) for item in tagged), rule)
 
 
@@ -51,10 +50,7 @@ def has_withdrawn_tag(context: RoutingContext) -> bool:
 
 def _select_tag_hosts(component: str, context: RoutingContext) -> dict[str, str]:
     """Return the cluster-local host of each tag that gets a rule."""
-    service = context.service
-    own = getattr(service.spec, component).annotations
-    annotations = {**service.annotations, **own} if own else service.annotations
-    if not variant_options.has_tag_routing(annotations, context.reader):
+    if component not in context.tags.components:
         return {}
     served = _list_tags(get_mapping(context.draft.fields, "components", component))
     hosts = _render_hosts(served, component, context)

@@ -51,29 +51,38 @@ ROLES: dict[str, Role] = {
 }
 
 
-def build_component_route(context: RoutingContext, component: str) -> Route:
-    """Return the route for a component's host. Raises InvalidNameError."""
-    name = component_hosts.get_template_name(
+def render_component_host(context: RoutingContext, component: str) -> str:
+    """Return a component's public host. Raises InvalidNameError."""
+    name = _get_template_name(context, component)
+    return domain_templates.render_host(context.service, name, context.ingress, context.reader)
+
+
+def _get_template_name(context: RoutingContext, component: str) -> str:
+    return component_hosts.get_template_name(
         context.service, component, context.provider, context.reader
     )
-    host = domain_templates.render_host(context.service, name, context.ingress, context.reader)
+
+
+def build_component_route(context: RoutingContext, component: str) -> Route:
+    """Return the route for a component's host. Raises InvalidNameError."""
+    host = render_component_host(context, component)
     rules = build_protocol_rules(context, component)
     tagged: tuple[HostGroup, ...] = ()
     if component == "predictor":
         tagged = tuple(tag_hosts.build_groups(rules, context))
         rules = canary_weights.apply_weights(rules, context)
     stored = (context.service.status.get("components") or {}).get(component) or {}
-    names = (Host(host), *_list_inherited_hosts(context, component, name))
+    names = (Host(host), *_list_inherited_hosts(context, component))
     names = (*names, *_list_former_hosts(context, stored.get("url"), [name.name for name in names]))
     group = HostGroup(names, context.select_standard_gateways(), rules)
     route_name = component_hosts.get_route_name(context.service, component, context.reader)
     return build_route(context, route_name, (group, *tagged))
 
 
-def _list_inherited_hosts(context: RoutingContext, component: str, name: str) -> tuple[Host, ...]:
+def _list_inherited_hosts(context: RoutingContext, component: str) -> tuple[Host, ...]:
     """KServe's Ingress includes predictor.name in the component's host."""
     service, reader = context.service, context.reader
-    if (named := service.object_name(component)) == name:
+    if (named := service.object_name(component)) == _get_template_name(context, component):
         return ()
     try:
         host = domain_templates.render_host(service, named, context.ingress, reader)

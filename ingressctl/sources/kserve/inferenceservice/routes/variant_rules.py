@@ -16,7 +16,7 @@ from ingressctl.core.provider import Capability
 from ingressctl.core.results.outcome import Finding
 from ingressctl.finding_codes import codes
 from ingressctl.sources.kserve.inferenceservice.reconcile_state import RoutingContext
-from ingressctl.sources.kserve.inferenceservice.routes.variant_options import VariantOptions
+from ingressctl.sources.kserve.inferenceservice.variant_options import VariantOptions
 
 _STICKY: tuple[Capability, ...] = ("weights", "header-match", "response-headers")
 
@@ -24,12 +24,12 @@ _STICKY: tuple[Capability, ...] = ("weights", "header-match", "response-headers"
 def expand(
     rule: Rule,
     variants: Mapping[str, WeightedBackend],
-    options: VariantOptions,
     context: RoutingContext,
 ) -> Iterator[Rule]:
     """Yield the tag rules, the sticky rules and the split itself, in order of precedence."""
-    if options.tags:
-        yield from build_header_rules(rule, variants, options.header, context)
+    options = context.variants
+    if context.tags.is_enabled:
+        yield from build_header_rules(rule, variants, context)
     if options.mirrors and context.supports("mirror"):
         mirrors = tuple(
             replace(variants[name], weight=percent)
@@ -41,19 +41,19 @@ def expand(
     for name, split in _select_sticky(variants, options, context).items():
         yield _build_sticky_rule(rule, name, labeled[split], options.cookie)
         labeled[split] = replace(labeled[split], cookie=_format_cookie(rule, name, options))
-    if options.tags or options.cookie:
+    if context.tags.is_enabled or options.cookie:
         rule = replace(rule, splits=tuple(labeled.get(split, split) for split in rule.splits))
     yield rule
 
 
 def build_header_rules(
-    rule: Rule, variants: Mapping[str, WeightedBackend], header: str, context: RoutingContext
+    rule: Rule, variants: Mapping[str, WeightedBackend], context: RoutingContext
 ) -> Iterator[Rule]:
-    """Yield a copy of the rule for each variant, matching requests with its tag in `header`."""
+    """Yield a copy of the rule for each variant, matching requests with its tag in the header."""
     if context.supports("header-match"):
         for tag, split in variants.items():
             tagged = build_tag_rule(rule, tag, split, context)
-            yield _require_header(tagged, HeaderMatch(header, "exact", tag))
+            yield _require_header(tagged, HeaderMatch(context.tags.header, "exact", tag))
 
 
 def build_tag_rule(rule: Rule, tag: str, split: WeightedBackend, context: RoutingContext) -> Rule:
@@ -68,11 +68,12 @@ def build_tag_rule(rule: Rule, tag: str, split: WeightedBackend, context: Routin
     )
 
 
-def report_unsupported(options: VariantOptions, context: RoutingContext) -> Iterator[Finding]:
+def report_unsupported(context: RoutingContext) -> Iterator[Finding]:
     """Yield a finding for each requested feature that the provider lacks."""
+    tags, options = context.tags, context.variants
     features: tuple[tuple[bool, tuple[Capability, ...], str], ...] = (
-        (options.tags, ("header-match",), f"tag routing by the header {options.header}"),
-        (options.tags, ("response-headers",), f"the response header {VARIANT_HEADER}"),
+        (tags.is_enabled, ("header-match",), f"tag routing by the header {tags.header}"),
+        (tags.is_enabled, ("response-headers",), f"the response header {VARIANT_HEADER}"),
         (bool(options.mirrors), ("mirror",), "shadow traffic"),
         (bool(options.cookie), _STICKY, "sticky canaries"),
     )

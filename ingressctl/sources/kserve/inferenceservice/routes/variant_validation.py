@@ -11,8 +11,7 @@ from ingressctl.api.switches import Switch
 from ingressctl.core import control_annotations, findings, remedies
 from ingressctl.core.passes import ownership
 from ingressctl.core.snapshot import Reader
-from ingressctl.sources.kserve.common import configuration
-from ingressctl.sources.kserve.inferenceservice.routes import tag_hosts, variant_options
+from ingressctl.sources.kserve.inferenceservice import tags, variant_options
 
 MAX_COOKIE_LENGTH = 60
 """Keeps the regex that matches NAME=VARIANT within Envoy's default RE2 program size of 100."""
@@ -20,16 +19,14 @@ MAX_COOKIE_LENGTH = 60
 
 def find_errors(service: InferenceService, mode: str, reader: Reader) -> tuple[FieldError, ...]:
     """Return the errors that prevent applying the spec. Raises configmaps.ConfigError."""
-    options = variant_options.parse(service, reader)
-    if options is variant_options.UNSET:
-        return ()
+    options, service_tags = variant_options.parse(service, reader), tags.read(service, mode, reader)
     errors = list(options.errors)
     if options.cookie:
         errors += _check_sticky(service, mode, options.cookie, reader)
-    if options.tags or options.cookie or options.mirrors:
+    if service_tags.is_enabled or options.cookie or options.mirrors:
         errors += _check_reserved_name(service)
-    if options.tags and mode == "Standard":
-        errors += _check_host_conflicts(service, reader)
+    if service_tags.hosts:
+        errors += _check_host_conflicts(service, service_tags, reader)
     return tuple(errors)
 
 
@@ -71,13 +68,14 @@ def _check_reserved_name(service: InferenceService) -> Iterator[FieldError]:
             )
 
 
-def _check_host_conflicts(service: InferenceService, reader: Reader) -> Iterator[FieldError]:
-    hosts = tag_hosts.render(service, configuration.load_ingress(reader), reader)
+def _check_host_conflicts(
+    service: InferenceService, service_tags: tags.Tags, reader: Reader
+) -> Iterator[FieldError]:
     paths = {
         canary.predictor.name: f"spec.canary[{index}].predictor.name"
         for index, canary in enumerate(service.canaries)
     }
-    for tag, host in hosts.by_tag.items():
+    for tag, host in service_tags.hosts.items():
         if conflict := ownership.loss(host, service.ref, reader):
             yield FieldError(
                 f"tag {tag}: {findings.format_message(conflict)}",

@@ -387,19 +387,20 @@ Fix: Put the model that serves back in the manifest. That needs no rollout.
 EDIT_ESCAPES_PLAN = define(
     "IC7215",
     "error",
-    "edit escapes the rollout plan",
+    "the webhook refuses the edit",
     "{problem}",
     "{remedy}",
 )
-"""Cause: Beside KServe in Knative mode, a plan pins Knative's Route to the stable revision. The
-webhook refuses an edit that would serve an unaccepted model anyway: one that removes the plan, that
-deletes the stable revision by stopping the service, or that brings a model before the pin exists.
+"""Cause: Both versions of the service are valid, but the edit from one to the other would fail
+requests, or give traffic to a model that the rollout plan has not accepted. The message ends with
+the code of that harm. Against files, a revert under a plan is reported too, because only the
+cluster knows which models were accepted.
 
-Example: A model was rolled back, and the next commit removes the plan or stops the service.
+Example: A model was rolled back, and the next commit removes the plan.
 
-Fix: Put the model that serves back in the manifest, wait until its rollout has succeeded, and
-repeat the edit. To accept the model instead, add `skip: REASON` to the plan. Add a new plan in a
-commit that does not change the model.
+Fix: Make one of the safe edits that the finding names. To apply the edit as it is, add the
+annotation `ingressctl.dev/allow-edit` to it, with the value in the finding. That value allows no
+other edit. See docs/reference/admission.md.
 """
 
 PERCENT_OVERRIDDEN = define(

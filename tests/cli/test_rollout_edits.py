@@ -15,6 +15,7 @@ from ingressctl.core.source.canary_edits import Request
 from ingressctl.sources.kserve.canary_edits import actions
 from ingressctl.sources.kserve.rollouts import served_state
 from tests.cli.cli_runner import run
+from tests.refused_edits import allow_edit
 from tests.simulator.manifests import PREREQUISITES
 from tests.simulator.model_series import start
 
@@ -50,7 +51,7 @@ def preview(tmp_path):
             (tmp_path / name).write_text(yaml.safe_dump_all(objects))
         files = ("-f", str(tmp_path / "after.yaml"), "--against", str(tmp_path / "before.yaml"))
         result = run("preview", *files, *FLAGS, "-ohuman", "--exit-zero")
-        assert result.code == 0, result.err
+        assert result.code == (2 if "[IC7215]" in result.err else 0), result.err
         return " ".join((result.out + result.err).split())
 
     return run_preview
@@ -69,7 +70,7 @@ def list_codes(output):
         (build("Knative", 1), build("Knative", 1, image="2"), "IC7206", False),
         (build("Knative", 1), build("Knative", 1, image="2")[1:], "IC7206", False),
         (build("Knative", 1), build("Knative", 2, plan=SKIP), "IC7210", True),
-        (build("Knative", 1), build("Knative", 2, plan=""), "IC7210", True),
+        (build("Knative", 1), build("Knative", 2, plan=""), "IC7215", False),
         (build("Knative", 2, plan=SKIP), build("Knative", 3, plan=SKIP), "IC7206", False),
         (build("Standard", 1, 2), build("Standard", 1, 2), "", False),
         (build("Standard", 1), build("Standard", 1, 2), "IC7206", False),
@@ -80,7 +81,7 @@ def list_codes(output):
         (build("Standard", 1), build("Standard", 1, image="2"), "IC7210", False),
         (build("Standard", 1, 2, "", percent=100), build("Standard", 1, 3, ""), "IC7212", False),
         (build("Standard", 1, 2, "", percent=100), build("Standard", 1, 2, ""), "", False),
-        (build("Standard", 1, plan=""), build("Standard", 2), "IC7210", False),
+        (build("Standard", 1, plan=""), build("Standard", 2), "IC7215", False),
     ],
 )
 def test_preview_predicts_a_plan_from_files(preview, before, after, codes, gets_all_traffic):
@@ -107,7 +108,8 @@ def test_a_rollback_is_reported_with_the_edits_that_it_affects(preview):
     team.fields["scaleTarget"] = 2
     assert "change of scaleTarget reaches only" in preview(stored, [team.build()])
     plan, team.plan = team.plan, {}
-    assert list_codes(preview(stored, [team.build()])) == "IC7210"
+    assert "IC7215" in list_codes(preview(stored, [team.build()]))
+    assert list_codes(preview(stored, [allow_edit(team.build(), team.stored)])) == "IC7210"
     team.plan, team.predictor = plan, "v1"
     output = preview(stored, [team.build()])
     assert (list_codes(output), bool(re.search(r"-00003\s+0% -> 100%", output))) == ("", True), (

@@ -22,6 +22,7 @@ from ingressctl.sources.kserve.inferencegraph import service_urls
 from tests import builders, tiers
 from tests.cli.cli_runner import run
 from tests.cli.traffic_reports import DOMAIN, service
+from tests.refused_edits import allow_edit
 
 NOW = datetime(2026, 1, 1, tzinfo=UTC)
 KSERVE_LABEL = {"networking.kserve.io/visibility": "cluster-local"}
@@ -168,7 +169,8 @@ def test_a_weight_change_restarts_nothing_and_warns_of_nothing(preview, setup):
 @both_setups
 def test_a_promotion_in_one_edit_warns_and_the_advised_steps_do_not(preview, setup):
     start, end = with_canary(50), service(uri="gs://m/2")
-    assert preview(setup, "Standard", [start], [end]).kserve_codes == {"IC7402", "IC7403"}
+    forced = allow_edit(end, start) if setup == "beside" else end
+    assert preview(setup, "Standard", [start], [forced]).kserve_codes == {"IC7402", "IC7403"}
     steps = [start, with_canary(50, stable="gs://m/2"), with_canary(0, stable="gs://m/2"), end]
     for before, after in pairwise(steps):
         assert preview(setup, "Standard", [before], [after]).kserve_codes == set()
@@ -177,7 +179,8 @@ def test_a_promotion_in_one_edit_warns_and_the_advised_steps_do_not(preview, set
 @both_setups
 def test_a_rename_warns_and_the_advised_steps_do_not(preview, setup):
     start, end = service(), with_name("blue")
-    assert preview(setup, "Standard", [start], [end]).kserve_codes == {"IC7401"}
+    forced = allow_edit(end, start) if setup == "beside" else end
+    assert preview(setup, "Standard", [start], [forced]).kserve_codes == {"IC7401"}
     for before, after in pairwise([start, with_canary(100), end]):
         assert preview(setup, "Standard", [before], [after]).kserve_codes == set()
 
@@ -198,7 +201,8 @@ def test_kserve_may_start_a_new_model_before_its_comparison(preview, percent):
 
 @both_setups
 def test_a_promotion_by_name_breaks_a_graph(preview, setup):
-    result = preview(setup, "Standard", [with_canary(100), GRAPH], [with_name("blue"), GRAPH])
+    promoted = allow_edit(with_name("blue"), with_canary(100))
+    result = preview(setup, "Standard", [with_canary(100), GRAPH], [promoted, GRAPH])
     assert "IC7404" in result.codes
     assert ("IC7405" in result.codes) == (setup == "kserve")
 
@@ -297,7 +301,9 @@ def test_kserve_moves_a_port_before_any_pod_listens_on_it(tmp_path, setup):
     dump = {"apiVersion": "v1", "kind": "List", "items": list(deployed)}
     (tmp_path / "dump.json").write_text(json.dumps(dump))
     flags = ("--against", tmp_path / "dump.json", "--setup", setup)
-    assert "[IC7292]" in run("preview", "-f", "-", *flags, stdin=json.dumps(edited).encode()).err
+    output = run("preview", "-f", "-", *flags, stdin=json.dumps(edited).encode()).err
+    assert "IC7292" in output
+    assert ("[IC7215]" in output) == (setup == "beside")
 
 
 def test_removing_kserve_gives_a_router_its_final_address_at_once():

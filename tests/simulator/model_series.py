@@ -18,6 +18,7 @@ from ingressctl.core.source.canary_edits import Request
 from ingressctl.reconcile.admission import decisions
 from ingressctl.sources.kserve.canary_edits import actions
 from tests.kingress.builders import build
+from tests.refused_edits import allow_edit
 from tests.simulator import installations
 from tests.simulator.cluster import Cluster
 from tests.simulator.comparisons import COMPARE, ODD, WRONG
@@ -26,7 +27,7 @@ from tests.simulator.manifests import PREREQUISITES, SERVICE, Desired
 
 HOST = Desired("", "").format_host(SERVICE.name)
 STEPS = [{"weight": 30, "pause": "20s"}, {"weight": 100}]
-BYPASS, RETURN = "IC7210", "IC7212"
+BYPASS, RETURN, REFUSED = "IC7210", "IC7212", "IC7215"
 MIN_MODELS = 5
 MAX_WAIT_SECONDS = 600
 
@@ -167,12 +168,12 @@ class Team:
         version = self.serving if is_rejected else self.accepted[-2:][0]
         self.predictor, self.canary = version, ""
         warnings = self._expect_no_comparison(version, "a revert")
-        assert BYPASS not in warnings
+        assert not warnings & {BYPASS, REFUSED}
 
     def revert_promotion(self):
         """Undo the commit that promoted the serving model, which makes it the canary again."""
         self.predictor, self.canary = self.accepted[-2:]
-        assert not self._expect_no_comparison(self.serving, "a revert") & {BYPASS, RETURN}
+        assert not self._expect_no_comparison(self.serving, "a revert") & {BYPASS, RETURN, REFUSED}
 
     def fix_urgently(self):
         self.predictor, self.canary = self._name_model(is_different=True), ""
@@ -236,14 +237,21 @@ class Team:
         self.cluster.run(5)
 
     def commit(self):
-        """Apply the manifest, and return the codes of admission's warnings."""
+        """Apply the manifest, and return the codes of admission's warnings and refusals.
+
+        An edit that is refused as harmful is applied with the annotation that allows it.
+        """
         manifest, installation = self.build(), self.cluster.installation
         reader = Reader(
             self.cluster.snapshot, installation.settings, providers=installation.providers
         )
         decision = decisions.review_object(manifest, self.stored, reader)
+        warnings = {finding.code for finding in decision.errors}
+        if warnings:
+            allowed = allow_edit(manifest, self.stored)
+            decision = decisions.review_object(allowed, self.stored, reader)
         assert not decision.errors
-        warnings = {finding.code for finding in decision.warnings}
+        warnings |= {finding.code for finding in decision.warnings}
         if RETURN in warnings:
             self.allowed.add(self.stored["spec"]["predictor"]["model"]["env"][0]["value"])
         self.cluster.apply(manifest)

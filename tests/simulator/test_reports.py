@@ -156,13 +156,13 @@ def test_the_stable_revision_serves_after_a_stop_although_its_canary_is_broken(
     assert not saved_revisions.read(cluster.api.objects[SERVICE]["status"])
 
 
-def test_a_port_change_is_a_warning_only_during_another_update(cluster, preview):
+def test_a_port_change_is_refused_only_during_another_update(cluster, preview):
     moved = build(replace(STANDARD, stable=Model("v3", port=9000)))
     deploy(cluster, build(STANDARD))
-    assert "IC7292" not in preview(moved)
+    assert not {"IC7215", "IC7292"} & preview(moved).keys()
     cluster.pods.start_seconds["v2"] = NEVER
     deploy(cluster, build(replace(STANDARD, stable=Model("v2"))))
-    assert "cannot have one name for their ports" in preview(moved)["IC7292"]
+    assert "cannot have one name for their ports" in preview(moved)["IC7215"]
 
 
 def test_a_domain_mapping_that_bypasses_the_split_is_a_warning(cluster, preview):

@@ -48,7 +48,7 @@ NOT_DENIED = {
     "only the webhook reports it, beside KServe; `check` reports IC8007": "IC8053",
     "it is about a cluster without ingressctl, or about routes that KServe has left": "IC74*",
     "only the controller reports it, after a write": "IC7104",
-    "the webhook of rollouts beside KServe denies it, and has tests of its own": "IC7215",
+    "it is denied only for an update, which has tests of its own": "IC7215",
     "it is about a service whose controller and webhook are gone": "IC7219",
     "only `probe` reports it, from a gateway's response": "IC90*",
 }

@@ -166,6 +166,9 @@
 - settings: "annotation:ingressctl.dev/ignore"
   cells: "*"
   inert: It only suppresses findings.
+- settings: "annotation:ingressctl.dev/allow-edit"
+  cells: "*"
+  inert: It only lets one edit pass admission.
 
 # KServe's and Knative's labels and annotations
 - {settings: "label:serving.knative.dev/visibility", cells: "*", reported: true}

@@ -2,6 +2,7 @@
 
 PREFIX = "ingressctl.dev/"
 
+ALLOW_EDIT = "ingressctl.dev/allow-edit"
 APPROVE_CHANGE = "ingressctl.dev/approve-change"
 GRAPH_CHECKSUM = "ingressctl.dev/graph-checksum"
 HTTPS_REDIRECT = "ingressctl.dev/https-redirect"

@@ -264,6 +264,14 @@ ANNOTATIONS = (
         page="guides/preview.md#suppress-a-finding",
     ),
     Annotation(
+        key=keys.ALLOW_EDIT,
+        kinds=SERVICE,
+        parse=str.split,
+        example="edit-0123456789",
+        description="Apply one edit that the webhook refuses",
+        page="reference/admission.md#apply-a-refused-edit",
+    ),
+    Annotation(
         key=keys.APPROVE_CHANGE,
         kinds=(kinds.CONFIG_MAP,),
         parse=str.strip,

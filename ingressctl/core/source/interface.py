@@ -147,6 +147,8 @@ class Admission(Record, kw_only=True):
     """Finds the webhook's warnings that depend on other source objects, which it fetches."""
     check_write: Callable[[Raw, Raw | None, Reader], Iterable[Finding]] | None = None
     """Finds the webhook's warnings that depend on the stored version, which a create lacks."""
+    review_edit: Callable[[Raw, Raw, Reader], Iterable[Finding]] | None = None
+    """Returns the errors that refuse a harmful edit, given the new and the stored version."""
     check_configuration: Callable[[Raw, Reader], Iterable[Finding]] | None = None
     """Checks inferenceservice-config for the webhook. Errors deny the change."""
     rollouts: RolloutAdmission | None = None

@@ -9,6 +9,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping
 from typing import NamedTuple
 
+from ingressctl.api.formats.mappings import select_keys
 from ingressctl.api.formats.merge_patch import apply_merge_patch, build_merge_patch
 from ingressctl.api.kserve import inferenceservices
 from ingressctl.api.records import replace
@@ -21,7 +22,8 @@ from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.finding_codes import codes
 from ingressctl.plan.manifests.overlay import InputObject, Overlay
 from ingressctl.plan.simulate import kserve_controller, serving_storage
-from ingressctl.reconcile.admission import admission_review
+from ingressctl.reconcile import registry as providers
+from ingressctl.reconcile.admission import admission_review, decisions
 from ingressctl.reconcile.admission.admission_review import ReviewResult
 from ingressctl.reconcile.pipeline import ReconcileResult
 from ingressctl.sources import registry
@@ -53,7 +55,10 @@ def admit(overlaid: Overlay, settings: Settings) -> Admission:
             result = _review_as_patch(item, overlaid, settings)
         result = result or _review(item, overlaid.snapshot, settings)
         result = _add_rollout_verdict(item, result, overlaid, settings)
-        if result.rejections:
+        if refusals := _find_refusals(item, result, overlaid, settings):
+            rejections.extend(replace(finding, origin=item.origin) for finding in refusals)
+            stored.append(_undo(item, overlaid))
+        elif result.rejections:
             rejections.extend(replace(finding, origin=item.origin) for finding in result.rejections)
         else:
             warnings.extend(result.warnings)
@@ -78,6 +83,27 @@ def _add_rollout_verdict(
     if errors := tuple(finding for finding in found if findings.get_level(finding) == "error"):
         return replace(result, rejections=errors)
     return replace(result, stored=stored, warnings=(*result.warnings, *found))
+
+
+def _find_refusals(
+    item: InputObject, result: ReviewResult, overlaid: Overlay, settings: Settings
+) -> tuple[Finding, ...]:
+    """Play the webhook's refusal of a harmful edit, unless the cluster has admitted the edit."""
+    verdict = overlaid.verdicts.get(item.ref)
+    is_decided = not verdict.rejections if verdict else bool(result.rejections)
+    if is_decided or item.before is None or item.obj == item.before:
+        return ()
+    if overlaid.base_platform or admission_review.check_limits(item.before):
+        return ()  # the base has no such webhook, or reading it would be unbounded work
+    reader = Reader(overlaid.snapshot, settings, providers=providers.load_providers())
+    return decisions.review_edit(result.stored, item.before, reader)
+
+
+def _undo(item: InputObject, overlaid: Overlay) -> InputObject:
+    """Keep the earlier version as an input, so that its routes and callers are still simulated."""
+    before = item.before or item.obj
+    history = select_keys(item.obj, "status")
+    return replace(item, obj={**history, **(overlaid.get_deployed(before) or before)})
 
 
 def list_known_reviews(overlaid: Overlay, settings: Settings) -> Mapping[Ref, ReviewResult]:

@@ -84,12 +84,23 @@ def review_object(obj: Raw, old: Raw | None, reader: Reader) -> Decision:
         violations += withdrawals
         warnings += (*unenforced, *_check_references(result.stored, reader))
         warnings += _check_write(result.stored, old, reader)
-    if old is None or not violations:
+    if old is None:
         return Decision(violations, warnings=warnings)
     is_lenient = reader.is_enabled(Switch.WARN_ON_EXISTING_VIOLATIONS)
     candidates = violations if is_lenient else _exclude(violations, result.rejections)
-    existing = tuple(_select_existing(candidates, result.stored, _count_violations(old, reader)))
-    return Decision(_exclude(violations, existing), existing, warnings)
+    known = _count_violations(old, reader) if violations else Counter()
+    existing = tuple(_select_existing(candidates, result.stored, known))
+    if errors := _exclude(violations, existing):
+        return Decision(errors, existing, warnings)
+    refusals = review_edit(result.stored, old, reader)
+    return Decision(refusals, existing, () if refusals else warnings)  # a warning would repeat it
+
+
+def review_edit(obj: Raw, old: Raw, reader: Reader) -> tuple[Finding, ...]:
+    """Return the errors for an edit between two valid versions that is known to do harm."""
+    source = registry.find_source(obj)
+    review = source and source.admission.review_edit
+    return tuple(review(obj, old, reader)) if review else ()
 
 
 def hold_revisions(obj: Raw, old: Raw | None, reader: Reader) -> tuple[Raw, Decision]:

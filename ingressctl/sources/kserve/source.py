@@ -69,6 +69,7 @@ if TYPE_CHECKING:
     from ingressctl.sources.kserve.inferencegraph import reconcile as graph_reconcile
     from ingressctl.sources.kserve.inferenceservice import last_applied, stock_servers
     from ingressctl.sources.kserve.pods import mutator, pod_health
+    from ingressctl.sources.kserve.refusals import rules as refusals
     from ingressctl.sources.kserve.rollouts import served_state
     from ingressctl.sources.kserve.rollouts.pinned_routes import admission as rollout_admission
     from ingressctl.sources.kserve.rollouts.pinned_routes import prediction
@@ -82,6 +83,7 @@ else:
     stock_servers = DeferredModule("ingressctl.sources.kserve.inferenceservice.stock_servers")
     rollout_admission = DeferredModule("ingressctl.sources.kserve.rollouts.pinned_routes.admission")
     prediction = DeferredModule("ingressctl.sources.kserve.rollouts.pinned_routes.prediction")
+    refusals = DeferredModule("ingressctl.sources.kserve.refusals.rules")
     served_state = DeferredModule("ingressctl.sources.kserve.rollouts.served_state")
     pod_health = DeferredModule("ingressctl.sources.kserve.pods.pod_health")
     mutator = DeferredModule("ingressctl.sources.kserve.pods.mutator")
@@ -257,6 +259,7 @@ INFERENCE_SERVICE = Source(
         check_visibility=visibility.check_service,
         check_references=access.check_references,
         check_write=rollouts.check_write,
+        review_edit=refusals.review,
         check_configuration=configuration.check_kserve_config,
     ),
     checks=Checks(

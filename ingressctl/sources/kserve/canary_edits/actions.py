@@ -12,6 +12,7 @@ from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.canary_edits import CanaryError, Edit, Request
 from ingressctl.sources.kserve.canary_edits import knative_mode, standard_mode
 from ingressctl.sources.kserve.common import configuration, deployment_modes, release_gaps
+from ingressctl.sources.kserve.refusals import rules
 
 
 def apply(obj: Raw, request: Request, *, stored: Raw, reader: Reader) -> Edit:
@@ -20,6 +21,8 @@ def apply(obj: Raw, request: Request, *, stored: Raw, reader: Reader) -> Edit:
         _edit(obj, request, InferenceService(stored), reader),
         rollouts.read_progress(stored),
     )
+    if request.action == "promote" and rollouts.has_plan_or_state(stored):
+        edit = replace(edit, obj=rules.allow_promotion(edit.obj, stored, reader))
     overload = progress.describe_overload() if progress and request.action == "abort" else ""
     return replace(edit, warnings=(overload, *edit.warnings)) if overload else edit
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from typing import TYPE_CHECKING
 
 from ingressctl.api.formats.mappings import get_text
 from ingressctl.api.kserve.inferenceservices import (
@@ -10,8 +11,8 @@ from ingressctl.api.kserve.inferenceservices import (
     FieldTypeError,
     InferenceService,
 )
-from ingressctl.api.kserve.releases import Feature
 from ingressctl.api.refs import Ref, kind_of, ref_of, uid_of
+from ingressctl.core.deferred import DeferredModule
 from ingressctl.core.kinds import DEPLOYMENT, HTTP_ROUTE, KNATIVE_SERVICE
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.source.cluster_local import has_knative_local_label
@@ -20,6 +21,11 @@ from ingressctl.sources.kserve.checks.context import KServeContext
 from ingressctl.sources.kserve.inferencegraph import graph_json
 from ingressctl.sources.kserve.inferenceservice import views
 from ingressctl.sources.kserve.inferenceservice.workloads import callers
+
+if TYPE_CHECKING:
+    from ingressctl.sources.kserve.refusals import workload_edits
+else:
+    workload_edits = DeferredModule("ingressctl.sources.kserve.refusals.workload_edits")
 
 
 def check(context: KServeContext) -> Iterator[Finding]:
@@ -32,8 +38,8 @@ def check(context: KServeContext) -> Iterator[Finding]:
             continue
         if not controller.workloads.hands_over_traffic and context.get_mode(service) == "Standard":
             before = _find_previous(service, context)
-            if not before.stopped:
-                yield from _check_rename(before, service, context)
+            if before is not service and not before.stopped:
+                yield from workload_edits.find_rename_losses(before, service, context.reader)
         if not controller.routes.updates_graph_routers:
             yield from _check_routers(_find_previous(service, context), service, context)
 
@@ -46,49 +52,6 @@ def _find_previous(service: InferenceService, context: KServeContext) -> Inferen
         return views.read(stored, context.reader) if stored else service
     except FieldTypeError:
         return service
-
-
-def _check_rename(
-    before: InferenceService, after: InferenceService, context: KServeContext
-) -> Iterator[Finding]:
-    """Report who loses requests when KServe deletes the stable predictor."""
-    old, new = before.object_name("predictor"), after.object_name("predictor")
-    if old == new or old in map(after.canary_name, after.canaries):
-        return
-    path = "spec.predictor.name"
-    if new not in map(before.canary_name, before.canaries):
-        remedy = _suggest_rename(before, after, context)
-        yield Finding.of(
-            codes.RENAME_CAUSES_OUTAGE, after.ref, path=path, old=old, new=new, remedy=remedy
-        )
-        return
-    for caller in callers.list_callers(before, old, context.reader):
-        if caller.kind != "mapping":  # it has no pods to restart
-            yield Finding.of(
-                codes.CALLER_LOSES_BACKEND,
-                after.ref,
-                path=path,
-                caller=str(caller),
-                old=old,
-                new=new,
-            )
-
-
-def _suggest_rename(
-    before: InferenceService, after: InferenceService, context: KServeContext
-) -> str:
-    if not context.settings.controller.has(Feature.CANARY_WEIGHTS):
-        return "keep the predictor's name, since this release cannot move traffic to a canary first"
-    if name := after.spec.predictor.name:
-        return (
-            f"add a canary named {name}, wait until it is ready, give it all traffic, and only "
-            "then set spec.predictor.name"
-        )
-    # A canary needs a name, so the unnamed predictor cannot start as one.
-    return (
-        f"keep {before.spec.predictor.name} as a canary at 100% in this edit, and remove it once "
-        "the new predictor is ready"
-    )
 
 
 def _check_routers(

@@ -4,13 +4,13 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from datetime import UTC, datetime
-from typing import NamedTuple
+from typing import TYPE_CHECKING, NamedTuple
 
 from ingressctl.api.formats.mappings import get_mapping, list_items, omit_keys
 from ingressctl.api.kserve.inferenceservices import FieldTypeError, InferenceService
 from ingressctl.api.refs import Raw, Ref, ref_of, uid_of
 from ingressctl.api.switches import Switch
-from ingressctl.core import remedies
+from ingressctl.core.deferred import DeferredModule
 from ingressctl.core.drift import workloads
 from ingressctl.core.kinds import DEPLOYMENT, KNATIVE_SERVICE, SERVICE
 from ingressctl.core.results.outcome import Finding
@@ -24,6 +24,11 @@ from ingressctl.sources.kserve.inferenceservice.workloads import (
     grace_periods,
     port_changes,
 )
+
+if TYPE_CHECKING:
+    from ingressctl.sources.kserve.refusals import workload_edits
+else:
+    workload_edits = DeferredModule("ingressctl.sources.kserve.refusals.workload_edits")
 
 _NOT_IN_PODS = frozenset(
     {"minReplicas", "maxReplicas", "scaleTarget", "scaleMetric", "autoScaling", "timeout"}
@@ -122,11 +127,7 @@ def _check_ports(service: InferenceService, context: KServeContext) -> Iterator[
         if old is None or new is None:
             continue
         if cause := port_changes.explain_loss(new, old, takes_steps=takes_steps):
-            remedy = remedies.offer(
-                context.settings.controller,
-                "let any running update finish and keep the port's name",
-                remedies.MOVE_PORT_TO_CANARY,
-            )
+            remedy = workload_edits.suggest_port_change(service, name, old, context.reader)
             yield Finding.of(
                 codes.PORT_CHANGE_FAILS_REQUESTS, service.ref, name=name, cause=cause, remedy=remedy
             )

@@ -91,11 +91,28 @@ def explain_loss(desired: Pair, stored: Pair, *, takes_steps: bool) -> str:
         return ""
     if not takes_steps:
         return "it targets the new port before any pod listens there"
-    if is_headless(stored.service):
+    if not can_step(stored):
         return "it is headless, so its clients connect to the old port of the new pods"
     if not _can_share_name(desired.deployment, stored.deployment):
         return "its old and new pods cannot have one name for their ports"
     return ""
+
+
+def is_moved(desired: Pair, stored: Pair) -> bool:
+    """Return whether the model server's HTTP or gRPC port gets another number."""
+    old, new = (_find_port(pair.deployment)["containerPort"] for pair in (stored, desired))
+    grpc = {service_ports.detect(pair.service).grpc for pair in (stored, desired)} - {0}
+    return old != new or len(grpc) > 1
+
+
+def can_step(stored: Pair) -> bool:
+    """Return whether a name can stand for two ports. A headless Service's clients resolve none."""
+    return not is_headless(stored.service)
+
+
+def targets_template(stored: Pair) -> bool:
+    """Return whether a Service targets the number in its Deployment, so that no port is moving."""
+    return bool(_get_target(stored.service) == _find_port(stored.deployment)["containerPort"])
 
 
 def _wait_for_agent(desired: Pair, stored: Pair) -> Pair:

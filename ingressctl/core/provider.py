@@ -61,9 +61,6 @@ BASIC: frozenset[Capability] = frozenset(get_args(Capability)) - EXTENDED - HEAD
 No released set ever grows, because a plugin would then claim a feature that it cannot know.
 """
 
-EVERYTHING = BASIC
-"""The earlier name of `BASIC`, which plugins may still use."""
-
 
 class ProviderOutput(Value, frozen=True):
     """A provider's output for one owner.
@@ -83,7 +80,7 @@ class ProviderOutput(Value, frozen=True):
     """Objects that the routes need, and that other owners may need too."""
 
 
-class Readiness(Value, frozen=True, rename={"requeue_after": "again"}):
+class Readiness(Value, frozen=True):
     """The readiness of emitted objects. `ready` is None if it is unknown."""
 
     ready: bool | None

@@ -11,7 +11,7 @@ from ingressctl.api.kserve.rollouts import RolloutState
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Kind, Raw, Ref
 from ingressctl.api.refusals import FieldError
-from ingressctl.core.model import Access, Route
+from ingressctl.core.model import Route
 from ingressctl.core.results.digests import DigestRequest
 from ingressctl.core.results.gateway_waits import GatewayWait
 from ingressctl.core.results.probes import ProbeRequest
@@ -132,15 +132,13 @@ class ReconcileFailure:
     remedy: str = ""
 
 
-class PrunePolicy(Value, frozen=True, rename={"remove_public": "hidden"}):
+class PrunePolicy(Value, frozen=True):
     """The objects to exempt from pruning even though they are not desired.
 
     `everything` is set after an error. `names` protects the objects of components that are not
     ready yet. `remove_public` prunes public routes regardless, and `excluded` objects are pruned in
     any case. `frozen` makes proxies keep their current routes and use the desired ones only if they
     have none.
-
-    `additional_hosts`, `access` and `merge` are deprecated. `reconcile.served` restricts routes.
     """
 
     everything: bool = False
@@ -148,8 +146,6 @@ class PrunePolicy(Value, frozen=True, rename={"remove_public": "hidden"}):
     remove_public: bool = False
     frozen: bool = False
     excluded: frozenset[Ref] = frozenset()
-    additional_hosts: frozenset[str] | None = None
-    access: Access | None = None
     refs: frozenset[Ref] = frozenset()
     """The route objects that additional providers keep. The primary's routes may be complete."""
     hosts: frozenset[str] = frozenset()
@@ -177,15 +173,6 @@ class PrunePolicy(Value, frozen=True, rename={"remove_public": "hidden"}):
         held = {route.ref for route in kept}
         return tuple(route for route in new if route.ref not in held), kept
 
-    def merge(self, served: tuple[Route, ...], wanted: tuple[Route, ...]) -> tuple[Route, ...]:
-        """Deprecated: combine desired and retained routes, and restrict the retained ones."""
-        new, kept = self.select(served, wanted)
-        if self.remove_public:
-            kept = tuple(route for route in map(Route.drop_public_groups, kept) if route.groups)
-        if self.additional_hosts is not None:
-            kept = tuple(_limit_additional_hosts(route, self.additional_hosts) for route in kept)
-        return (*new, *(route.with_access(self.access or route.access) for route in kept))
-
 
 KEEP_ALL = PrunePolicy(everything=True)
 """Prune nothing, because the desired routes are incomplete."""
@@ -195,23 +182,11 @@ PRUNE_PUBLIC = PrunePolicy(remove_public=True)
 """Keep nothing, and remove public routes even if `--compat` prunes no others."""
 
 
-def _limit_additional_hosts(route: Route, allowed: frozenset[str]) -> Route:
-    return route.filter_hosts(lambda host: host.origin != "additional" or host.name in allowed)
-
-
 ReportRejection = Callable[[Ref, str], Mapping[str, Any]]
 """Return the owner's status, given a rejected object and the API server's message."""
 
 
-_RELEASED_NAMES = {
-    "deletes": "gone",
-    "errors": "faults",
-    "requeue_after": "again",
-    "ready_condition": "answers_for",
-}
-
-
-class Outcome(Value, frozen=True, rename=_RELEASED_NAMES):
+class Outcome(Value, frozen=True):
     """The result of one reconcile.
 
     `children` are the desired objects other than routes. `deletes` lists objects to delete, and

@@ -112,7 +112,7 @@ class Cluster:
         self.plan = planner.build_plan(
             obj, step, world, self.settings, kinds=kinds, context=self.bearings, now=self.now
         )
-        self.carried = step.outcome.keep.merge(self.carried, step.output.routes)
+        self.carried = sum(step.outcome.keep.select(self.carried, step.output.routes), ())
         for item in (item for stage in self.plan.stages for item in stage):
             if item.ref.kind not in self.refused:
                 meta = {**item.body["metadata"], "uid": str(item.ref)}

@@ -35,7 +35,7 @@ class Cluster(Simulation):
         self.result = engine.run(self.snapshot, self.settings, now=NOW, providers=PROVIDERS)
         self.snapshot = self.result.snapshot
         (self.step,) = (step for step in self.result.steps if step.ref == self.ref)
-        self.xds = self.step.outcome.keep.merge(self.xds, self.step.output.routes)
+        self.xds = sum(self.step.outcome.keep.select(self.xds, self.step.output.routes), ())
         self.reads = Reader(self.snapshot, self.settings, providers=PROVIDERS)
 
     def annotate(self, annotations):

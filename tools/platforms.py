@@ -15,11 +15,11 @@ from packaging.requirements import Requirement
 PROJECT = tomllib.loads((Path(__file__).parents[1] / "pyproject.toml").read_text())["project"]
 
 
-def describe_linux(machine, glibc=0):
-    """Return the markers and wheel tags of a Linux platform. Without glibc, it uses musl."""
+def describe_linux(machine, glibc):
+    """Return the markers and wheel tags of a Linux platform."""
     tags = [f"manylinux_2_{minor}" for minor in range(glibc, 16, -1)] + ["manylinux2014"]
     markers = {"sys_platform": "linux", "platform_machine": machine}
-    return markers, [f"{tag}_{machine}" for tag in (tags if glibc else MUSL)]
+    return markers, [f"{tag}_{machine}" for tag in tags]
 
 
 def describe_macos(machine, release):
@@ -29,11 +29,10 @@ def describe_macos(machine, release):
     return markers, [f"macosx_{release}_0_{machine}"]
 
 
-MUSL = ("musllinux_1_2", "musllinux_1_1")
 PLATFORMS = {
     **{
         f"{name}-{machine}": describe_linux(machine, glibc)
-        for name, glibc in (("alpine", 0), ("rhel8", 28), ("debian11", 31))
+        for name, glibc in (("rhel8", 28), ("debian11", 31))
         for machine in ("x86_64", "aarch64")
     },
     "macos13-x86_64": describe_macos("x86_64", 13),

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from pathlib import Path
 
+from ingressctl.plan.manifests import encoding
 from ingressctl.providers.template import definition
 from ingressctl.providers.template.definition import ProviderDefinitionError, TemplateSet
 
@@ -53,10 +54,15 @@ def _list_directories(root: Path) -> list[Path]:
 def read(folder: Path) -> TemplateSet:
     """Read the definition and templates in one provider directory."""
     try:
-        definition = (folder / "provider.yaml").read_text("utf-8")
-        files = tuple(
-            (path.name, path.read_text("utf-8")) for path in sorted(folder.glob("*.yaml.j2"))
-        )
-    except (OSError, UnicodeDecodeError) as error:
+        definition = _read_text(folder / "provider.yaml")
+        files = tuple((path.name, _read_text(path)) for path in sorted(folder.glob("*.yaml.j2")))
+    except OSError as error:
         raise ProviderDefinitionError(f"{folder}: cannot be read: {error}") from None
     return TemplateSet(folder.name, definition, files)
+
+
+def _read_text(path: Path) -> str:
+    try:
+        return encoding.decode(path.read_bytes()).replace("\r\n", "\n")
+    except UnicodeError:
+        raise ProviderDefinitionError(f"{path}: cannot be read as text; save it in UTF-8") from None

@@ -45,7 +45,7 @@ def write(path: Path, text: str | bytes) -> Path:
         ("kind: Service\nmetadata: {name: a}\n", "m.yaml:1: has no apiVersion"),
         ("", "m.yaml: contains no objects"),
         (b"\0\0\0", "m.yaml: is a binary file"),
-        (b"\xff\xfea\0", "m.yaml: is a binary file"),
+        (b"\xff\xfea\0b", "m.yaml: is a binary file"),
         (b"caf\xe9: 1\n", "m.yaml: is not UTF-8 text (line 1)"),
         (
             "apiVersion: v1\nkind: Service\nmetadata:\n  name: a\n  labels: {x: 1}\n",

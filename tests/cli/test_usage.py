@@ -129,7 +129,13 @@ def test_consecutive_json_objects_are_read(indent, separator):
     assert re.findall(r"/(\w)$", result.out, re.MULTILINE) == ["a", "b"]
 
 
-@pytest.mark.parametrize("third", [json.dumps(service(labels={"a": 1})), '{"kind": ]}'])
+def test_the_last_object_of_a_json_stream_may_have_a_trailing_comma():
+    text = f"{json.dumps(service('a'))}\n{json.dumps(service('b'))[:-1]},}}"
+    result = run("get", "isvc", "-o", "name", "-f", "-", "--against", "none", stdin=text.encode())
+    assert re.findall(r"/(\w)$", result.out, re.MULTILINE) == ["a", "b"]
+
+
+@pytest.mark.parametrize("third", [json.dumps(service(labels={"a": 1})), '{"kind": ]}', '{"a": "'])
 def test_an_error_in_a_json_stream_has_its_line(third):
     text = "\n".join((json.dumps(service("a")), json.dumps(service("b")), third))
     result = run("check", "-f", "-", "--against", "none", stdin=text.encode())

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-import codecs
+import json
 import re
 from contextlib import suppress
 from typing import Any
@@ -14,12 +14,16 @@ _IN_SYNTAX = re.compile(rf"^[ -]*(?:[\w./\"'-]+ ?:? *)?[{_SPACES}]|^[^#]*[{_SPAC
 """In the indentation, around a key or at the end of a line."""
 
 
+def decode(data: bytes) -> str:
+    """Return a file's text, also from the UTF-16 that PowerShell writes. Raises UnicodeError."""
+    return data.decode(json.detect_encoding(data))
+
+
 def to_utf8(data: bytes) -> bytes:
-    """Drop a byte order mark, and convert UTF-16, which Windows PowerShell writes by default."""
-    if data.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE)) and b":" in data:
-        with suppress(UnicodeError):
-            return data.decode("utf-16").encode()
-    return data.removeprefix(codecs.BOM_UTF8)
+    """Return a file's text as plain UTF-8. Other data stays as it is, for `describe_error`."""
+    with suppress(UnicodeError):
+        return decode(data).encode()
+    return data
 
 
 def describe_error(data: bytes) -> str:

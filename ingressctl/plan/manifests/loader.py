@@ -9,10 +9,12 @@ from __future__ import annotations
 import re
 import zlib
 from collections.abc import Callable, Iterator, Mapping
+from contextlib import suppress
 from dataclasses import dataclass, field
 from functools import lru_cache
 from typing import Any, NamedTuple
 
+import msgspec
 import orjson
 
 from ingressctl.api import dns, limits
@@ -22,7 +24,7 @@ from ingressctl.api.records import Record, replace
 from ingressctl.api.refs import Raw, ref_of
 from ingressctl.api.schemas import shapes
 from ingressctl.core.results.outcome import Origin
-from ingressctl.plan.manifests import encoding, json_stream, variables, yaml_parser, yaml_size
+from ingressctl.plan.manifests import encoding, variables, yaml_parser, yaml_size
 from ingressctl.reconcile.resources import kinds
 
 
@@ -204,12 +206,31 @@ def _parse_json(data: bytes, collector: _Collector, offset: int = 0) -> bool:
 
 
 def _parse_json_stream(data: bytes, collector: _Collector) -> bool:
-    """Parse consecutive JSON objects. Return False if the data is something else."""
-    chunks = json_stream.split(data)
+    """Parse consecutive JSON objects, as jq prints them. Return False for any other data."""
+    chunks = _split_json(data) if data.lstrip().startswith(b"{") else []
+    if len(chunks) < 2:
+        return False
+    position = offset = 0
     for chunk in chunks:
-        if not _parse_json(chunk.data, collector, chunk.offset):
-            _read_chunk(chunk.data, chunk.offset, collector)
-    return bool(chunks)
+        start = data.index(chunk, position)
+        offset += data.count(b"\n", position, start)
+        if not _parse_json(chunk, collector, offset):
+            _read_chunk(chunk, offset, collector)
+        position, offset = start + len(chunk), offset + chunk.count(b"\n")
+    return True
+
+
+def _split_json(data: bytes) -> list[bytes]:
+    """Split a stream. From an invalid object on, the rest is one chunk for the YAML parser."""
+    decode = msgspec.json.Decoder(msgspec.Raw).decode_lines
+    try:
+        return [*map(bytes, decode(data))]
+    except (msgspec.DecodeError, RecursionError) as error:
+        byte = re.search(r"\(byte (\d+)\)", str(error))
+    start = data.rfind(b"\n{", 0, int(byte[1]) if byte else None) + 1
+    with suppress(msgspec.DecodeError, RecursionError):
+        return [*map(bytes, decode(data[:start])), data[start:]]
+    return []
 
 
 def _find_json_line(data: bytes, path: FieldPath) -> int:

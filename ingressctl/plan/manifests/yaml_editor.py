@@ -11,7 +11,7 @@ import re
 from collections.abc import Callable
 from typing import Any
 
-from ruamel.yaml.error import YAMLError
+from yaml import YAMLError
 
 from ingressctl.api.refs import Raw
 from ingressctl.plan.manifests import yaml_parser, yaml_spans, yaml_writer

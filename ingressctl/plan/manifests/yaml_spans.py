@@ -6,7 +6,8 @@ from collections.abc import Iterator
 from dataclasses import dataclass, field
 from typing import Any, Literal
 
-from ruamel.yaml import YAML, events
+import yaml
+from yaml import events
 
 from ingressctl.api.records import Record
 
@@ -34,9 +35,8 @@ class Entry(Record):
 
 
 def parse(text: str) -> list[Node]:
-    """Return the root node of each document. Raises ruamel.yaml's YAMLError."""
-    # Kubernetes accepts tabs between tokens, and this parser does not. Positions are unaffected.
-    stream = YAML(typ="safe", pure=True).parse(text.replace("\t", " "))
+    """Return the root node of each document. Raises yaml.YAMLError."""
+    stream = yaml.parse(text, yaml.CSafeLoader)
     return [
         _build_node(next(stream), stream, text)
         for event in stream
@@ -70,7 +70,8 @@ def _build_node(event: Any, stream: Iterator[Any], text: str) -> Node:
         else:
             entry = Entry(None, _skip_back_to_content(text, child.start) - 1, child)
         node.entries.append(entry)
-    node.end = event.end_mark.index if node.is_flow else node.entries[-1].node.end
+    closing: Any = event.end_mark
+    node.end = closing.index if node.is_flow else node.entries[-1].node.end
     return node
 
 

@@ -19,6 +19,7 @@ _RE2_SYNTAX = (
     (r"\\p(?:\w|\{\w+\})|\[:\w+:\]", "x"),
     (r"\\z|\(\?[imsU-]+\)", ""),
     (r"\(\?<\w+>", "("),
+    (r"(\\[dswDSW])-", r"\1\\-"),
 )
 """Substitutes for syntax that Python cannot parse."""
 

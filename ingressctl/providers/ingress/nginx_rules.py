@@ -150,7 +150,7 @@ def _build_filters(path: str, annotations: Annotations) -> Iterator[Filter]:
 
     def translate(found: re.Match[str]) -> str:
         """A group that the path lacks is empty."""
-        return r"\\" if not found[1] else rf"\g<{found[1]}>" if int(found[1]) <= groups else ""
+        return r"\\" if not found[1] else rf"\{found[1]}" if int(found[1]) <= groups else ""
 
     yield RewritePath("regex", _CAPTURE.sub(translate, target), f"(?i)^(?:{path}).*")
 

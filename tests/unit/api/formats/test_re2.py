@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import random
+import re
 
 import pytest
 
@@ -34,6 +35,11 @@ from ingressctl.api.formats import re2
         ("a{2,3}?", "aaa", True),
         ("x{", "x{", True),
         (r"\d", "\u0663", False),  # RE2 knows ASCII digits only
+        (r"/v1/models/[\w-.]+:predict", "/v1/models/a.b-c:predict", True),
+        ("(?U)a+", "aa", True),
+        ("a{,2}", "a{,2}", True),  # Python reads this as a repetition
+        (r"\s", "\v", False),
+        ("a.", "a\udc80", True),
         ("(?:[^/]+/)*x", "a/b/x", True),
     ],
 )
@@ -72,19 +78,23 @@ def test_nested_repetition_is_evaluated(pattern):
         (r"(?i)\pNss", "1SS", "1ß"),
     ],
 )
-def test_patterns_that_need_the_regex_package(pattern, matching, other):
+def test_unicode_classes(pattern, matching, other):
     assert re2.full_match(pattern, matching)
     assert not re2.full_match(pattern, other)
 
 
-def test_exponential_backtracking_times_out():
-    with pytest.raises(re2.PatternError, match="takes too long"):
-        re2.full_match("(a|aa)+", "a" * 200 + "!")
+def test_a_pattern_that_would_backtrack_exponentially_is_evaluated():
+    assert not re2.full_match("(a|aa)+", "a" * 200 + "!")
 
 
-@pytest.mark.parametrize("pattern", [r"((\pL{999}){999}){999}", "(" * 40 + "a" + ")+" * 40])
+@pytest.mark.parametrize("pattern", [r"((\pL{999}){999}){999}", r"\pL{999}"])
 def test_patterns_that_unroll_too_far_are_rejected(pattern):
-    assert "too large" in re2.find_error(pattern)
+    assert re.search("too large|repetition size", re2.find_error(pattern))
+
+
+def test_an_error_is_printable_and_re2_logs_nothing(capfd):
+    assert re2.find_error("(\x1b[2J]").isprintable()
+    assert capfd.readouterr().err == ""
 
 
 def test_search_and_rewrite_with_unicode_classes():
@@ -97,6 +107,9 @@ def test_search_and_rewrite_with_unicode_classes():
 def test_rewrites_replace_every_match_with_groups() -> None:
     assert re2.replace_all("^/x(/.*)$", r"\1", "/x/y") == "/y"
     assert re2.replace_all("a", r"<\0>", "aba") == "<a>b<a>"
+    assert re2.replace_all("(.*)", r"/v1\1", "/a") == "/v1/a"
+    assert re2.replace_all("a*", "-", "baac") == "-b-c-"
+    assert re2.replace_all("(a)|b", r"\10\\", "ab") == "a0\\0\\"
 
 
 def test_a_leading_literal_does_not_change_the_result() -> None:

@@ -126,8 +126,8 @@ def test_patterns_are_not_asked_about_names_that_are_too_long(compat: str) -> No
 
 
 @pytest.mark.parametrize("compat", ["better", "kserve"])
-async def test_pattern_with_catastrophic_backtracking_matches_nothing(compat: str) -> None:
-    assert "x-other" not in await sent(compat=compat, propagate=["X-(O|t|h|e|r|he)+"])
+async def test_a_pattern_with_a_repeated_alternation_is_applied(compat: str) -> None:
+    assert "x-other" in await sent(compat=compat, propagate=["X-(O|t|h|e|r|he)+"])
 
 
 def test_names_of_clients_do_not_fill_the_memory() -> None:

@@ -133,7 +133,7 @@ def test_all_errors_of_a_file_are_reported_together() -> None:
     assert parsed.documents[0].origin.line == 3
 
 
-@pytest.mark.parametrize("data", [b"\0\1\2", b"\xff\xfe\x00a", b"PK\x03\x04\0"])
+@pytest.mark.parametrize("data", [b"\0\1\2", b"\xff\xfe\x00a\x00", b"PK\x03\x04\0"])
 def test_binary_input_is_one_error(data: bytes) -> None:
     (fault,) = loader.parse(data, "f").errors
     assert "binary" in fault.text or "UTF-8" in fault.text

@@ -292,8 +292,8 @@ def count_check(state: RolloutState, check: GateCheck, *, is_final: bool) -> Cou
     progress = _add_requests(progress, plan.gates, results, has_probes=has_probes)
     message = "; ".join(result.message for result in results if result.verdict != "passed")
     if "failed" in verdicts:
-        message += f" (failed check {progress.failures} of {plan.failure_limit})"
-        return CountedCheck(progress, message, progress.failures >= plan.failure_limit)
+        message += f" (failed check {progress.failures} of {plan.max_failures})"
+        return CountedCheck(progress, message, progress.failures >= plan.max_failures)
     is_lacking = "quiet" in verdicts and plan.inconclusive_limit is not None
     if "inconclusive" in verdicts or is_lacking:
         lack = "data" if "inconclusive" in verdicts else "requests"

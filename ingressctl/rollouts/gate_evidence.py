@@ -165,7 +165,7 @@ def weigh(
         return tally, _CHANCE
     if tally.failed_at and now - tally.failed_at < min(measurement.canary.age, MAX_SCRAPE_AGE):
         return tally, _SCRAPING
-    is_last = state.progress.failures + 1 >= state.plan.failure_limit
+    is_last = state.progress.failures + 1 >= state.plan.max_failures
     if is_last and not _is_above(tally.canary.seen, limit, overall * TALLY_CHANCE):
         return replace(tally, failed_at=tally.failed_at and now), _CHANCE  # renews the probation
     is_comparable = stable.total >= max(MIN_STABLE_REQUESTS, canary.total / 2)
@@ -191,7 +191,7 @@ def _get_chances(state: RolloutState, now: datetime) -> tuple[float, float]:
     """Return the probability below which chance is ruled out, for a rollback and for one check."""
     served = now - (state.progress.serving_since or now)
     overall = CHANCE * (LONG_STEP / max(served, LONG_STEP)) ** 2
-    return overall, min(overall ** (1 / state.plan.failure_limit), MAX_CHANCE_PER_CHECK)
+    return overall, min(overall ** (1 / state.plan.max_failures), MAX_CHANCE_PER_CHECK)
 
 
 def _has_just_failed(state: RolloutState, now: datetime) -> bool:

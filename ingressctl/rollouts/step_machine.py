@@ -2,7 +2,7 @@
 
 While a rollout is Progressing, `decide` takes the first of these that applies:
 
-    the canary has crashed         count a failed check, and go on with the next row
+    the canary has crashed         roll back, unless the plan's limit allows another crash
     the only pod is to stop        have its answers recorded and the gates read, then stop it
     a comparison is due            ask for it; `apply_comparison` records the result
     the canary is held             ask whether the gates can see, then go to the first step
@@ -120,10 +120,12 @@ def _reject(plan: Plan, progress: Progress, problem: str, check: GateCheck) -> P
 
 
 def _record_pods(state: RolloutState, now: datetime) -> Progress:
-    """Count each new crash as a failed check. Those before the rollout began do not count."""
-    progress, limit = state.progress, state.plan.failure_limit
+    """Count the new crashes. Those before the rollout began do not count."""
+    progress = state.progress
     if not progress.is_open or progress.is_accepted:
         return progress
+    was_ready = progress.has_started(state.names.get("canary", ""))
+    limit = state.plan.count_fatal_crashes(has_started=was_ready)
     if state.has_started:
         progress = replace(progress, started=state.names["canary"])
     if state.pod_crashes is None:
@@ -134,11 +136,10 @@ def _record_pods(state: RolloutState, now: datetime) -> Progress:
     progress = replace(progress, pod_crashes=state.pod_crashes)
     if not new:
         return progress
-    failures, crashes = progress.failures + new, progress.crashes + new
-    progress = replace(progress, failures=failures, crashes=crashes, recovered_at=now)
-    if max(failures, crashes) < limit:
+    progress = replace(progress, crashes=progress.crashes + new, recovered_at=now)
+    if progress.crashes < limit:
         return progress
-    message = f"the canary crashed (failed check {max(failures, crashes)} of {limit})"
+    message = "the canary crashed" + (f" {progress.crashes} times" if progress.crashes > 1 else "")
     return _roll_back(progress, message, "" if state.has_started else state.spec_hash)
 
 

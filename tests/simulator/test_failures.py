@@ -36,8 +36,20 @@ def test_every_failure_in_every_state(setup, seed):
 
 @pytest.mark.parametrize("setup", tiers.sample(SETUPS, 3))
 @pytest.mark.parametrize("weight", tiers.sample([100, 50]))
-def test_a_crash_loop_is_rolled_back_without_gates(team, weight):
+def test_a_model_that_crashes_under_traffic_gets_none_again(team, weight):
     pause_at(team, weight)
+    team.cluster.pods.crash("v2")
+    team.cluster.run(5)
+    team.allowed = {"v1"}
+    team.cluster.run(300)
+    assert (team.progress.stage, team.shares) == ("RolledBack", {"v1": 100})
+    assert (team.progress.message, team.progress.failures) == ("the canary crashed", 0)
+
+
+@pytest.mark.parametrize("setup", tiers.sample(SETUPS))
+@pytest.mark.parametrize("weight", tiers.sample([100, 50]))
+def test_a_plan_can_allow_some_crashes(team, weight):
+    pause_at(team, weight, failureLimit=3)
     for count in (1, 2, 3):
         team.run_until(lambda: team.shares["v2"] == weight, "the share does not return")
         team.cluster.pods.crash("v2")
@@ -45,7 +57,7 @@ def test_a_crash_loop_is_rolled_back_without_gates(team, weight):
         assert (team.shares, team.progress.crashes) == ({"v1": 100}, count)
     team.cluster.run(120)
     assert (team.progress.stage, team.reached) == ("RolledBack", {"v1"})
-    assert team.progress.message == "the canary crashed (failed check 3 of 3)"
+    assert team.progress.message == "the canary crashed 3 times"
 
 
 @pytest.mark.parametrize("setup", tiers.sample(KNATIVE_SETUPS[::-1]))
@@ -86,13 +98,13 @@ def test_a_stable_model_that_dies_during_a_pause_is_reported(team):
 
 @in_each_setup
 def test_an_eviction_rejects_no_model(team):
-    pause_at(team, 50, failureLimit=1, readyTimeout="30s")
+    pause_at(team, 50, readyTimeout="30s")
     team.cluster.pods.start_seconds["v2"] = 60
     team.cluster.pods.evict("v2")
     team.cluster.run(20)
     assert (team.shares, team.progress.wait) == ({"v1": 100}, "Unavailable")
     team.expect_shares({"v1": 50, "v2": 50})
-    assert (team.progress.phase, team.progress.failures) == ("Progressing", 0)
+    assert (team.progress.phase, team.progress.crashes) == ("Progressing", 0)
 
 
 @pytest.mark.slow

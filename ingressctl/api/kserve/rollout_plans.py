@@ -21,7 +21,7 @@ PLACEHOLDERS = ("namespace", "name", "canary", "stable")
 MAX_LENGTH = 16_384
 MIN_INTERVAL, MAX_DURATION = timedelta(seconds=1), timedelta(days=365)
 DEFAULT_PERCENTILE, DEFAULT_WINDOW = 99.0, timedelta(minutes=2)
-DEFAULT_INCONCLUSIVE_LIMIT = 10
+DEFAULT_FAILURE_LIMIT, DEFAULT_INCONCLUSIVE_LIMIT = 3, 10
 DEFAULT_OUTAGE_TIMEOUT = timedelta(minutes=45)
 """The `readyTimeout` during an outage. It lets a model download and load a few hundred GB."""
 MAX_COMPARISON_TIME, MAX_COMPARISON_CONCURRENCY = timedelta(hours=6), 4
@@ -112,7 +112,7 @@ class Plan(_Section, frozen=True):
     canary: str = ""
     gates: Annotated[tuple[Gate, ...], msgspec.Meta(max_length=10)] = ()
     interval: Duration = Duration(seconds=30)
-    failure_limit: _Limit = 3
+    failure_limit: _Limit | None = None
     inconclusive_limit: _Limit | None = None
     ready_timeout: Duration = Duration()
     attempt: _Limit = 1
@@ -124,6 +124,15 @@ class Plan(_Section, frozen=True):
     def component(self) -> str:
         """In Knative mode, the component whose revisions the plan rolls out."""
         return self.canary or "predictor"
+
+    @property
+    def max_failures(self) -> int:
+        """The failed checks of one step that roll the canary back."""
+        return self.failure_limit or DEFAULT_FAILURE_LIMIT
+
+    def count_fatal_crashes(self, *, has_started: bool) -> int:
+        """Return the crashes that do so. One that precedes the first ready pod fails no request."""
+        return self.failure_limit or (1 if has_started else DEFAULT_FAILURE_LIMIT)
 
     @property
     def max_inconclusive(self) -> int:

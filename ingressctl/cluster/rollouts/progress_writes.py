@@ -103,7 +103,7 @@ def _report_check(old: Progress, new: Progress) -> Iterator[Event]:
     if old.needs_comparison and new.comparison and not new.needs_comparison:
         yield _build_event("Normal", "RolloutComparisonPassed", new)
     elif new.crashes > old.crashes:
-        text = f"crash {new.crashes} counts as a failed check"
+        text = f"crash {new.crashes} is within the plan's limit"
         yield _build_event("Warning", "RolloutCanaryCrashed", new, text)
     elif new.failures > old.failures:
         yield _build_event("Warning", "RolloutGateFailed", new)

@@ -109,6 +109,9 @@ def test_built_in_gate_reads_no_further_back_than_its_step(served, window):
     assert window in query
 
 
+TOLERANT = STEPS + "failureLimit: 3\n"
+
+
 def run_outages(text, starts, seconds, reason=Reason.CRASHED, old_crashes=0, **facts):
     """Return the last progress and its second. The canary is down for `seconds` from each start."""
     plan = rollout_plans.parse(text)
@@ -133,18 +136,19 @@ def run_outages(text, starts, seconds, reason=Reason.CRASHED, old_crashes=0, **f
     ("text", "crashes", "seconds", "expected"),
     [
         pytest.param(STEPS, (), 0, ("Succeeded", 101), id="earlier crashes do not count"),
-        pytest.param(STEPS, (10, 50), 20, ("Succeeded", 141), id="the pause is suspended"),
-        pytest.param(STEPS, (95,), 20, ("Succeeded", 146), id="an interval must follow"),
-        pytest.param(STEPS, (95,), 0, ("Succeeded", 126), id="other pods keep serving"),
-        pytest.param(STEPS, (10, 50, 90), 20, ("RolledBack", 90), id="the limit"),
-        pytest.param(STEPS + "failureLimit: 1", (10,), 0, ("RolledBack", 10), id="a lower limit"),
-        pytest.param(STEPS, (10, 20, 101), 0, ("RolledBack", 101), id="all steps together"),
+        pytest.param(STEPS, (10,), 20, ("RolledBack", 10), id="the first crash"),
+        pytest.param(STEPS, (10,), 0, ("RolledBack", 10), id="the first, in one of several pods"),
+        pytest.param(TOLERANT, (10, 50), 20, ("Succeeded", 141), id="the pause is suspended"),
+        pytest.param(TOLERANT, (95,), 20, ("Succeeded", 146), id="an interval must follow"),
+        pytest.param(TOLERANT, (95,), 0, ("Succeeded", 126), id="other pods keep serving"),
+        pytest.param(TOLERANT, (10, 50, 90), 20, ("RolledBack", 90), id="the limit"),
+        pytest.param(TOLERANT, (10, 20, 101), 0, ("RolledBack", 101), id="all steps together"),
         pytest.param(
-            STEPS + "readyTimeout: 1m", (10, 60), 40, ("RolledBack", 80), id="one timeout"
+            TOLERANT + "readyTimeout: 1m", (10, 60), 40, ("RolledBack", 80), id="one timeout"
         ),
     ],
 )
-def test_a_crash_is_a_failed_check_and_resets_nothing(text, crashes, seconds, expected):
+def test_a_crash_rolls_back_unless_the_plan_allows_it(text, crashes, seconds, expected):
     progress, second = run_outages(text, crashes, seconds, old_crashes=5)
     assert (progress.phase, second, progress.unstarted_spec) == (*expected, "")
 
@@ -152,7 +156,7 @@ def test_a_crash_is_a_failed_check_and_resets_nothing(text, crashes, seconds, ex
 @pytest.mark.parametrize("reason", Reason)
 def test_only_the_canarys_own_delay_times_out(reason):
     timed = {"Starting": "spec", "Idle": "spec", "Capacity": "spec", "Crashed": "", "Gateway": ""}
-    progress, second = run_outages(STEPS + "readyTimeout: 1m", (10,), 200, reason)
+    progress, second = run_outages(TOLERANT + "readyTimeout: 1m", (10,), 200, reason)
     expected = ("RolledBack", 70, timed[reason]) if reason in timed else ("Succeeded", 301, "")
     assert (progress.phase, second, progress.unstarted_spec) == expected
 
@@ -250,9 +254,9 @@ GATEWAY = Wait(Reason.GATEWAY, "routes")
         (
             {"pod_crashes": {"a": 2}},
             {"pod_crashes": {"a": 1, "b": 1}},
-            {"failures": 1, "crashes": 1},
+            {"failures": 0, "crashes": 1},
         ),
-        ({"pod_crashes": {}, "failures": 2}, {"pod_crashes": {"a": 1}}, {"phase": "RolledBack"}),
+        ({"pod_crashes": {}, "failures": 2}, {"pod_crashes": {"a": 1}}, {"phase": "Progressing"}),
         (
             {"pod_crashes": {}, "phase": "Succeeded", "weight": 100},
             {"pod_crashes": {"a": 9}},

@@ -21,7 +21,7 @@ from e2e.knative import client
 from e2e.knative.client import NAMESPACE
 from ingressctl.api.formats.mappings import get_mapping, get_text
 from ingressctl.api.knative import keys
-from ingressctl.api.kserve import rollout_legacy, rollout_pins, rollouts, route_labels
+from ingressctl.api.kserve import rollout_holds, rollout_pins, rollouts, route_labels
 from ingressctl.sources.kserve.inferenceservice.workloads import knative_traffic
 
 PLAN = "steps: [{weight: 50, pause: 1h}, {weight: 100}]"
@@ -65,7 +65,7 @@ class PlannedService:
     def reconcile(self) -> None:
         """Write the Knative Service as KServe does, and copy its latest revisions to the status."""
         obj = self.read()
-        spec, percent = obj["spec"]["predictor"], rollout_legacy.get_percent(obj, "predictor")
+        spec, percent = obj["spec"]["predictor"], rollout_holds.get_percent(obj, "predictor")
         stable = get_text(obj, "status", "components", "predictor", rollout_pins.STABLE_FIELD)
         labels = {route_labels.SERVICE_LABEL: self.name, "component": "predictor"}
         annotations = {**client.ONE_POD, **get_mapping(spec, "annotations")}

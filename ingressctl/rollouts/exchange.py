@@ -187,10 +187,9 @@ def hand_over(split: Split, size: Size, pods: int, now: datetime) -> tuple[Size,
     if handover is None or handover.is_canary != split.is_returning:
         handover = Handover(size.needed, split.is_returning, freed_at=now)
     is_retaken = handover.freed_at and now >= handover.freed_at + LONG_WAIT and is_over
-    has_no_deadline = not (handover.freed_at or handover.capped_until)  # as 0.11.0 stored it
     if pods > handover.pods:  # the need has risen
         handover = Handover(pods, split.is_returning, freed_at=now)
-    elif pods < handover.pods or has_no_deadline or (is_retaken and taker.placed < goal):
+    elif pods < handover.pods or (is_retaken and taker.placed < goal):
         handover = Handover(pods, split.is_returning, capped_until=now + STOP_TIME + split.window)
     if handover.capped_until and not (handover.freed_at or is_over):
         capped_until = min(handover.capped_until, now + split.window)

@@ -10,7 +10,7 @@ import pytest
 import yaml
 
 from ingressctl.api.formats.merge_patch import apply_merge_patch
-from ingressctl.api.kserve import rollout_legacy, rollouts, route_pins
+from ingressctl.api.kserve import rollout_holds, rollouts, route_pins
 from ingressctl.api.records import replace
 from ingressctl.api.refs import ref_of
 from ingressctl.cli.inputs import cluster_watch
@@ -572,7 +572,7 @@ def replace_pin_with_hold(objects):
     for kind in ("Service", "Route"):
         stable = find_knative(objects, kind)["metadata"]["annotations"].pop(route_pins.ANNOTATION)
     service["status"]["components"]["predictor"]["latestRolledoutRevision"] = stable
-    service.update(rollout_legacy.with_hold(service, "predictor", 0, "a"))
+    service.update(rollout_holds.with_hold(service, "predictor", 0, "a"))
     seen = rollouts.read_progress(service).kserve
     edit_progress(objects, kserve=rollouts.Observed("a", seen.revision, seen.source))
     return service

@@ -8,7 +8,7 @@ from datetime import UTC, datetime
 import pytest
 
 from ingressctl.api.knative import keys, revision_overrides
-from ingressctl.api.kserve import rollout_legacy, rollout_pins, rollouts, route_labels, route_pins
+from ingressctl.api.kserve import rollout_holds, rollout_pins, rollouts, route_labels, route_pins
 from ingressctl.api.kserve.rollout_sizes import Size
 from ingressctl.api.kserve.rollouts import Observed, Pin, Progress
 from ingressctl.api.records import replace
@@ -17,7 +17,6 @@ from ingressctl.rollouts import last_pod
 from ingressctl.sources.kserve.inferenceservice.workloads import knative_traffic
 from tests.apiserver import builders
 from tests.cli.cli_runner import run
-from tests.unit.plan.installation.objects import controller
 
 pytestmark = pytest.mark.asyncio
 
@@ -100,7 +99,7 @@ class Cluster:
             self.set_status(ROUTE, f"m-{name}", self.server.get(ROUTE, f"m-{name}")["spec"])
 
     def get_percents(self):
-        return {name: rollout_legacy.get_percent(self.service, name) for name in self.components}
+        return {name: rollout_holds.get_percent(self.service, name) for name in self.components}
 
     def is_pinned(self):
         """Return whether the pins and their webhook exist, of which none may go alone."""
@@ -159,7 +158,7 @@ async def test_a_hold_replaces_the_pin_of_an_unaccepted_model(
         assert rollout_pins.get_stable(cluster.service, name) == f"m-{name}-2"
     observed = rollouts.read_progress(cluster.service).kserve
     assert (observed.edit, observed.pins) == ("", {})
-    assert rollout_legacy.has_own_percent(cluster.service, "predictor") == (0 in percents)
+    assert rollout_holds.has_own_percent(cluster.service, "predictor") == (0 in percents)
 
 
 @pytest.mark.parametrize("missing", [0, 1])
@@ -193,7 +192,7 @@ async def test_the_pin_stays_until_both_controllers_follow(cluster, monkeypatch,
     assert f"{stopped} has not" in " ".join(result.err.split())
     targets = route_pins.list_targets(cluster.server.get(ROUTE, "m-predictor"))
     assert targets == route_pins.build_targets("m-predictor-2", 100)
-    assert rollout_legacy.has_own_percent(cluster.service, "predictor")
+    assert rollout_holds.has_own_percent(cluster.service, "predictor")
 
     start()
     assert ((await cluster.release()).code, cluster.is_pinned()) == (0, False)
@@ -216,24 +215,9 @@ async def test_without_progress_the_revisions_decide(cluster, latest, percent):
     assert (cluster.is_pinned(), cluster.get_percents()) == (False, {"predictor": percent})
 
 
-async def test_after_a_rollback_the_earlier_controller_gets_the_true_stable_revision(cluster):
-    cluster.store("RolledBack", predictor=3)
-    cluster.add_configuration("release", "rollouts")
-    cluster.server.put(controller("--beside=kserve", "--write=rollouts"))
-    assert await cluster.check() == []
-    cluster.set_progress(Progress("predictor", "RolledBack", 1, 2, 0, kserve=Observed()))
-    assert len(await cluster.check()) == 1
-
-    result = await cluster.release(cluster.run_kserve)
-    assert (result.code, result.err, cluster.is_pinned()) == (0, "", False)
-    targets = route_pins.list_targets(cluster.server.get(KSERVICE, "m-predictor"))
-    assert [item["revisionName"] for item in targets if item["percent"]] == ["m-predictor-2"]
-    assert await cluster.check() == []
-
-
 async def test_a_running_release_keeps_its_pins(cluster):
     cluster.store("Succeeded", predictor=2)
-    cluster.add_configuration("release", "rollouts", {"ingressctl.dev/pins-routes": "sized"})
+    cluster.add_configuration("release", "rollouts", {})
     assert ((await cluster.release()).code, cluster.is_pinned()) == (2, True)
 
 
@@ -292,21 +276,18 @@ async def test_a_refused_patch_does_not_keep_the_other_minima(cluster):
     assert "a revision may keep the minimum size" in result.err
 
 
-@pytest.mark.parametrize(("controller", "minimum"), [("", "1"), ("true", "1"), ("sized", "6")])
+@pytest.mark.parametrize(("controller", "minimum"), [(False, "1"), (True, "6")])
 async def test_a_raised_minimum_is_restored_unless_its_controller_runs(
     cluster, controller, minimum
 ):
     cluster.store("Succeeded", predictor=2)
     raise_minimum(cluster)
     if controller:
-        cluster.add_configuration("release", "rollouts", {"ingressctl.dev/pins-routes": controller})
+        cluster.add_configuration("release", "rollouts", {})
     result = await cluster.release()
     stored = cluster.server.get("Revision", "m-predictor-2")["metadata"]["annotations"]
     assert stored[revision_overrides.MIN_SCALE] == minimum
-    assert (result.code, cluster.is_pinned()) == (
-        2 if controller == "sized" else 0,
-        bool(controller),
-    )
+    assert (result.code, cluster.is_pinned()) == (2 if controller else 0, controller)
 
 
 def put_deployment(cluster, name, replicas):

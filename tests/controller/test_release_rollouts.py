@@ -4,7 +4,7 @@ import asyncio
 
 import pytest
 
-from ingressctl.api.kserve import rollout_legacy
+from ingressctl.api.kserve import rollout_holds
 from tests.cli.cli_runner import run
 from tests.webhook.rollout_objects import SECOND, STAMP, build_manifest, build_stored, get_hold
 
@@ -12,7 +12,7 @@ pytestmark = pytest.mark.asyncio
 
 
 def build_revision(stamp):
-    annotations = {rollout_legacy.STAMP_ANNOTATION: stamp}
+    annotations = {rollout_holds.STAMP_ANNOTATION: stamp}
     metadata = {"name": SECOND, "namespace": "team-a", "annotations": annotations}
     return {"apiVersion": "serving.knative.dev/v1", "kind": "Revision", "metadata": metadata}
 
@@ -23,7 +23,7 @@ async def release(kubeconfig):
 
 async def test_only_an_accepted_model_is_released(server, kubeconfig):
     phases = {"rested": "Succeeded", "midway": "Progressing", "rejected": "RolledBack"}
-    manual = rollout_legacy.with_hold(build_manifest(name="manual", plan=""), "predictor", 0, "")
+    manual = rollout_holds.with_hold(build_manifest(name="manual", plan=""), "predictor", 0, "")
     server.put(manual, *(build_stored(phase, name) for name, phase in phases.items()))
     result = await release(kubeconfig)
     assert (result.code, result.out) == (0, "released InferenceService team-a/rested\n")

@@ -1,6 +1,7 @@
 """A rollout plan holds through a series of commits."""
 
 import json
+import re
 
 import pytest
 
@@ -172,7 +173,7 @@ def downgrade_status(team):
     team.cluster.crash()
     status = team.stored["status"]
     progress = json.loads(status["annotations"][rollouts.PROGRESS_ANNOTATION])
-    del progress["model"], progress["modelSuffix"]
+    del progress["model"]
     progress.pop("attempt", None)
     annotations = {rollouts.PROGRESS_ANNOTATION: json.dumps(progress)}
     team.cluster.api.set_status(team.stored, {**status, "annotations": annotations}, "ingressctl")
@@ -194,14 +195,12 @@ def test_an_upgrade_restarts_no_rollout_and_allows_a_revert(mode, step):
 
 
 def drop_suffixes(team):
-    """Leave only what 0.7.0 stores, as after a rollback to it, and restart the controller."""
+    """Leave only what 0.7.0 stored, and restart the controller."""
     team.cluster.crash()
     status = team.stored["status"]
     annotations = dict(status["annotations"])
-    for key, field in zip(rollouts.STATE_ANNOTATIONS, ("modelSuffix", "suffixes"), strict=True):
-        stored = json.loads(annotations[key])
-        del stored[field]
-        annotations[key] = json.dumps(stored)
+    for key in rollouts.STATE_ANNOTATIONS:
+        annotations[key] = re.sub(r'("[0-9a-f]{16})\.[0-9a-f]{16}', r"\1", annotations[key])
     team.cluster.api.set_status(team.stored, {**status, "annotations": annotations}, "ingressctl")
     team.cluster.start()
     team.cluster.run(2)
@@ -211,7 +210,7 @@ def drop_suffixes(team):
 def test_an_upgrade_from_0_7_keeps_the_rollout_and_every_verdict(mode):
     with start(mode) as team:
         record = json.loads(team.stored["status"]["annotations"][rollouts.MODELS_ANNOTATION])
-        assert record["accepted"] == ["81d9c3b3c789abd1"]  # as 0.7.0 computes it
+        assert record["accepted"][0].startswith("81d9c3b3c789abd1.")  # as 0.7.0 computes it
         team.ship_different()
         team.ship_wrong()
         rejected = team.predictor, team.canary

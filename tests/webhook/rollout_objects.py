@@ -2,7 +2,7 @@
 
 import copy
 
-from ingressctl.api.kserve import rollout_legacy, rollouts
+from ingressctl.api.kserve import rollout_holds, rollouts
 from ingressctl.api.kserve.rollouts import Observed, Progress
 from tests.apiserver import builders
 
@@ -32,9 +32,9 @@ def build_stored(phase, name="m"):
     }
     progress = Progress("predictor", phase, 1, 2, weight, kserve=Observed(STAMP, SECOND))
     status = rollouts.with_progress({"components": {"predictor": revisions}}, progress)
-    obj = rollout_legacy.with_hold(build_manifest(name=name), "predictor", percent, STAMP)
+    obj = rollout_holds.with_hold(build_manifest(name=name), "predictor", percent, STAMP)
     return copy.deepcopy({**obj, "status": status})
 
 
 def get_hold(obj):
-    return rollout_legacy.get_percent(obj, "predictor"), rollout_legacy.get_stamp(obj, "predictor")
+    return rollout_holds.get_percent(obj, "predictor"), rollout_holds.get_stamp(obj, "predictor")

@@ -7,7 +7,7 @@ import pytest
 from ingressctl.api.formats import selectors
 from ingressctl.api.kserve import (
     inferenceservices,
-    rollout_legacy,
+    rollout_holds,
     rollout_pins,
     rollouts,
     route_pins,
@@ -46,7 +46,7 @@ def admit(obj, old, settings=SETTINGS):
 
 def build_pinned(phase):
     """Return the service that `build_stored` has in the form of 0.8.0."""
-    obj = rollout_legacy.with_hold(build_stored(phase), "predictor", None, "")
+    obj = rollout_holds.with_hold(build_stored(phase), "predictor", None, "")
     pins = {"predictor": Pin(SECOND if phase == "Succeeded" else FIRST)}
     observed = Observed(revision=SECOND, edit=rollout_pins.identify_edit(obj), pins=pins)
     progress = replace(rollouts.read_progress(obj), kserve=observed)
@@ -97,7 +97,7 @@ def test_the_stamp_goes_with_the_next_model():
 @pytest.mark.parametrize("given", [0, 100])
 def test_a_manual_percentage_draws_a_warning(given):
     old = build_pinned("Progressing")
-    obj = rollout_legacy.with_hold(old, "predictor", given, "")
+    obj = rollout_holds.with_hold(old, "predictor", given, "")
     assert admit(obj, old) == ((given, ""), {"IC7216"})
 
 
@@ -165,10 +165,6 @@ async def test_the_server_answers_at_the_paths_of_the_chart(server, kubeconfig):
         response = await webhooks.review("/validate-rollouts", controller, controller)
         assert response["allowed"]
         assert "1 InferenceService(s) keep every new model at 0%" in response["warnings"][0]
-
-        metadata["annotations"] = {"ingressctl.dev/pins-routes": "true"}  # as in 0.9.0
-        response = await webhooks.review("/validate-rollouts", controller, controller)
-        assert not any("at 0%" in warning for warning in response.get("warnings", ()))
 
 
 @pytest.mark.parametrize("is_listed", [False, True])

@@ -14,7 +14,7 @@ from e2e.history import kserve_cluster
 from e2e.history.kserve_rollouts import Team
 from e2e.terminal import Terminal
 from ingressctl.api.knative import revision_overrides
-from ingressctl.api.kserve import rollout_legacy, rollouts
+from ingressctl.api.kserve import rollout_holds, rollouts
 
 PARTS = (beds.CONTROLLERS,)
 PODS = 3
@@ -47,7 +47,7 @@ def test_a_series_of_six_models_serves_only_accepted_ones(shell):
         team.ship_bad("bad5")
         team.ship("v6")
     service = team.read()
-    assert rollout_legacy.get_percent(service, "predictor") is None
+    assert rollout_holds.get_percent(service, "predictor") is None
     assert service["status"]["observedGeneration"] == service["metadata"]["generation"]
 
 
@@ -147,7 +147,7 @@ def leave_under_a_full_quota(shell, team):
 
     team.kubectl("""patch quota pods --patch='{"spec": {"hard": {"pods": "2"}}}'""")
     shell.run("ingressctl release-rollouts")
-    assert rollout_legacy.get_percent(team.read(), "predictor") == 0
+    assert rollout_holds.get_percent(team.read(), "predictor") == 0
     assert "route-pins" not in shell.run("kubectl get mutatingwebhookconfigurations")
     team.expect_only("v2")
     assert team.count_pods() == {"v2": 1}
@@ -161,8 +161,8 @@ def test_an_uninstall_releases_only_accepted_models(shell):
         rejected.ship_bad("bad3")
         revisions = shell.run("kubectl get revisions -n rested -o=name")
         shell.run("helm uninstall ingressctl -n rollouts")
-        assert rollout_legacy.get_percent(rested.read(), "predictor") is None
-        assert rollout_legacy.get_percent(rejected.read(), "predictor") == 0
+        assert rollout_holds.get_percent(rested.read(), "predictor") is None
+        assert rollout_holds.get_percent(rejected.read(), "predictor") == 0
         assert "RolloutStranded" in shell.run("kubectl get events -n rejected")
         assert "route-pins" not in shell.run("kubectl get mutatingwebhookconfigurations")
         rejected.expect_only("v2")

@@ -1,4 +1,4 @@
-"""Beside the real KServe, an upgrade from 0.9.0 and a rollback to it, which lowers no minimum."""
+"""Beside the real KServe, an upgrade from 0.9.0, which set no minimum."""
 
 import json
 
@@ -22,7 +22,7 @@ def images(images):
     return images | kserve.list_images()
 
 
-def test_a_rollout_continues_and_no_minimum_stays_raised(bed, pods, released):
+def test_a_rollout_continues_and_gets_its_minima(bed, pods, released):
     kserve_cluster.install(bed)
     shell, install = Terminal(bed), kserve_cluster.INSTALL_ROLLOUTS.strip()
     image = "--set image.repository=registry.example.com/ingressctl --set image.tag=released"
@@ -56,10 +56,4 @@ def test_a_rollout_continues_and_no_minimum_stays_raised(bed, pods, released):
         poll.until("a second canary pod", lambda: len(list_pods()) == 4, seconds=120, interval=1)
         team.wait_for("Serving", 60)
         assert (read_minima(), before < list_pods()) == (["2", "2"], True)
-
-        assert "run release-rollouts" in shell.run("helm rollback ingressctl 1 -n rollouts 2>&1")
-        wait_for_controller()
-        shell.run("ingressctl release-rollouts")
-        assert read_minima() == ["2", "1"]
-        team.wait_for("Serving", 60)
         assert rollouts.read_progress(team.read()).serving_since == began

@@ -12,18 +12,16 @@ import pytest
 
 from e2e.addons import knative, manifests
 from e2e.bed import bed as beds
-from e2e.bed import releases
 from e2e.history.kserve_cluster import INSTALL_ROLLOUTS
 from e2e.history.kserve_rollouts import START_CONTROLLER, STOP_CONTROLLER
 from e2e.knative import client, network_layers
 from e2e.knative.client import NAMESPACE
 from e2e.knative.planned_service import ROUTE, serve_canary, start_canary
 from e2e.terminal import Terminal
-from ingressctl.api.kserve import rollout_legacy, route_pins
+from ingressctl.api.kserve import route_pins
 from tests.apiserver import builders
 
 PARTS = (beds.CRDS, beds.CONTROLLERS)
-RELEASE = releases.LAST_WITHOUT_PINS
 REST_SECONDS = 10
 
 
@@ -109,26 +107,4 @@ def test_an_uninstall_leaves_all_traffic_on_the_last_accepted_model(bed, shell, 
     assert service.sample() == {"two"}
 
     shell.run(INSTALL_ROLLOUTS)
-    service.wait_for_versions("two", "three", never="one")
-
-
-def test_the_release_without_pins_takes_over_a_rollout(bed, shell, service, released):
-    promote(shell, service)
-    start_canary(service, "three", stable="two")
-    # Like a rollback, this runs no hook.
-    downgrade = f"cd {released}; {INSTALL_ROLLOUTS.strip()} --set image.tag=released 2>&1"
-    assert "run release-rollouts" in run_beside_kserve(shell, service, downgrade)
-
-    def is_reported():
-        service.reconcile()
-        return "IC7219" in {item["code"] for item in shell.check()}
-
-    client.wait_until("the finding", is_reported)
-    assert service.sample() == {"two", "three"}
-
-    output = run_beside_kserve(shell, service, "ingressctl release-rollouts")
-    assert f"released InferenceService {NAMESPACE}/{service.name}" in output
-    check_released(bed, service)
-    client.wait_until("the step", lambda: rollout_legacy.get_percent(service.read(), "predictor"))
-    service.reconcile()
     service.wait_for_versions("two", "three", never="one")

@@ -5,11 +5,12 @@ A model is named by the hash in `Progress.model`. Each list ends with its most r
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping
+from collections.abc import Iterable, Mapping
 
 import msgspec
 
-from ingressctl.api.kserve.rollouts import MODELS_ANNOTATION, Progress, split_digest, split_model
+from ingressctl.api.kserve import rollout_migrations
+from ingressctl.api.kserve.rollouts import MODELS_ANNOTATION, Progress, split_digest
 from ingressctl.api.records import replace
 
 MAX_ENTRIES = 10
@@ -54,10 +55,6 @@ class ModelRecord(msgspec.Struct, frozen=True, omit_defaults=True, rename="camel
     rejected: tuple[Rejection, ...] = ()
     skips: tuple[str, ...] = ()
     """The values of the plan's `skip` that have been used."""
-    suffixes: tuple[str, ...] = ()
-    """Only the annotation has these. They are split off the models, so that 0.7.0 can read it."""
-    digests: tuple[str, ...] = ()
-    """The same for the parts that 0.8.0 does not know."""
     accepted_spec: str = ""
     """The `Progress.own_spec` of the last rollout that was accepted."""
     aborted: Progress | None = None
@@ -65,39 +62,23 @@ class ModelRecord(msgspec.Struct, frozen=True, omit_defaults=True, rename="camel
     unplanned: str | None = None
     """From an abort until the plan returns, the predictor's model, or "" in Knative mode."""
 
-    @property
-    def models(self) -> tuple[str, ...]:
-        """The accepted models, followed by the rejected ones."""
-        return *self.accepted, *(entry.model for entry in self.rejected)
-
-    def rename(self, rename: Callable[[str], str]) -> ModelRecord:
-        """Return the record with `rename` applied to each of `models`, in that order."""
-        accepted = tuple(map(rename, self.accepted))
-        rejected = tuple(replace(entry, model=rename(entry.model)) for entry in self.rejected)
-        return replace(self, accepted=accepted, rejected=rejected)
-
-    def add_suffix(self, model: str, *, is_stable: bool) -> ModelRecord:
-        """Give the entries that 0.7.0 stored for this model its whole identity.
-
-        Such an entry stands for the first matching model, and for no later one. If it is in both
-        lists, it stood for two models, of which only the stable one can be the accepted one.
-        """
-        prefix, _ = split_model(model)
-        accepted = self.accepted
-        if is_stable:
-            accepted = tuple(model if other == prefix else other for other in accepted)
-            return replace(self, accepted=accepted)
-        if any(entry.model == prefix for entry in self.rejected):
-            accepted = tuple(other for other in accepted if other != prefix)
-        unambiguous = replace(self, accepted=accepted)
-        return unambiguous.rename(lambda other: model if other == prefix else other)
+    def complete(self, stable: str, canaries: Iterable[str]) -> ModelRecord:
+        """Return the record with the part of its migration that needs the manifest's models."""
+        accepted, models = rollout_migrations.complete_identities(
+            self.accepted, [entry.model for entry in self.rejected], stable, canaries
+        )
+        entries = zip(self.rejected, models, strict=True)
+        rejected = tuple(replace(entry, model=model) for entry, model in entries)
+        return replace(self, accepted=tuple(accepted), rejected=rejected)
 
     def add_digest(self, model: str) -> ModelRecord:
         """Give this model's digest to its entries that were stored without one."""
         spec, _ = split_digest(model)
-        renamed = self.rename(lambda other: model if other == spec else other)
-        rejected = {(entry.model, entry.attempt): entry for entry in renamed.rejected}
-        accepted = tuple(dict.fromkeys(renamed.accepted))
+        entries = (
+            replace(item, model=model) if item.model == spec else item for item in self.rejected
+        )
+        rejected = {(entry.model, entry.attempt): entry for entry in entries}
+        accepted = tuple(dict.fromkeys(model if item == spec else item for item in self.accepted))
         return replace(self, accepted=accepted, rejected=tuple(rejected.values()))
 
     def assume_digest(self, model: str, progress: Progress | None) -> str:
@@ -146,7 +127,7 @@ class ModelRecord(msgspec.Struct, frozen=True, omit_defaults=True, rename="camel
                 progress.model
             )
         entry, known = build_rejection(progress), self.find_rejection(progress)
-        if entry and known and not known.own_spec:  # 0.9.0 stored none
+        if entry and known and not known.own_spec:
             completed = replace(known, own_spec=entry.own_spec)
             return replace(
                 self, rejected=tuple(completed if item is known else item for item in self.rejected)
@@ -161,22 +142,13 @@ class ModelRecord(msgspec.Struct, frozen=True, omit_defaults=True, rename="camel
 
     def encode(self) -> str:
         """Return the value of the annotation."""
-        parts = [split_digest(model) for model in self.models]
-        digests = tuple(digest for _, digest in parts)
-        stored = replace(
-            self.rename(lambda model: split_model(model)[0]),
-            suffixes=tuple(split_model(model)[1] for model, _ in parts),
-            digests=digests if any(digests) else (),
-        )
-        return msgspec.json.encode(stored).decode()
+        return msgspec.json.encode(self).decode()
 
 
 def parse(annotations: Mapping[str, object]) -> ModelRecord | None:
     """Return the record in some annotations, or None if it is missing or malformed."""
     try:
-        stored = msgspec.json.decode(str(annotations[MODELS_ANNOTATION]), type=ModelRecord)
-    except (KeyError, ValueError, RecursionError):
+        text = rollout_migrations.migrate_record(str(annotations[MODELS_ANNOTATION]))
+        return msgspec.json.decode(text, type=ModelRecord)
+    except (KeyError, ValueError, TypeError, RecursionError):
         return None
-    suffixes, digests = iter(stored.suffixes), iter(stored.digests)
-    whole = stored.rename(lambda model: model + next(suffixes, "") + next(digests, ""))
-    return replace(whole, suffixes=(), digests=())

@@ -1,8 +1,8 @@
 """Decide how KServe takes over the traffic of a service whose Routes are pinned.
 
 Without its pin, a Route gets the traffic of its Knative Service. So a component whose latest
-revision is not accepted first needs a hold (`rollout_legacy`), which KServe must have applied.
-The Knative objects are the evidence, because an earlier release erases the pins from the progress.
+revision is not accepted first needs a hold (`rollout_holds`), which KServe must have applied.
+The Knative objects are the evidence, because the progress can be missing or outdated.
 """
 
 from __future__ import annotations
@@ -12,7 +12,7 @@ from collections.abc import Sequence
 from ingressctl.api import dns
 from ingressctl.api.formats.mappings import get_mapping, get_text
 from ingressctl.api.formats.merge_patch import apply_merge_patch
-from ingressctl.api.kserve import rollout_legacy, rollout_pins, rollouts, route_pins
+from ingressctl.api.kserve import rollout_holds, rollout_pins, rollouts, route_pins
 from ingressctl.api.kserve.inferenceservices import PREVIOUS_TAG
 from ingressctl.api.records import Record, replace
 from ingressctl.api.refs import Raw, ref_of
@@ -58,7 +58,7 @@ def select_held(obj: Raw, components: Sequence[Pinned]) -> frozenset[str]:
     changed.update(name for name, pin in observed.pins.items() if pin.is_waiting)
     if rollout_pins.read_current_progress(obj, progress.canary) is None:
         names = frozenset(item.name for item in components)
-        at_zero = {name for name in names if rollout_legacy.get_percent(obj, name) == 0}
+        at_zero = {name for name in names if rollout_holds.get_percent(obj, name) == 0}
         # Unless an earlier run has made that edit, any component may have a new model.
         is_own_edit = observed.has_hold and progress.canary in at_zero
         return frozenset(at_zero | changed) if is_own_edit else names
@@ -86,22 +86,19 @@ def correct_status(obj: Raw, components: Sequence[Pinned], held: frozenset[str])
 def set_holds(obj: Raw, components: Sequence[Pinned], held: frozenset[str]) -> Raw:
     """Return the service with the held components at 0, and no other hold of ingressctl's."""
     for item in components:
-        if item.name in held or rollout_legacy.has_own_percent(obj, item.name):
-            stamp = rollout_legacy.get_stamp(obj, item.name)
-            obj = rollout_legacy.with_hold(obj, item.name, 0 if item.name in held else None, stamp)
+        if item.name in held or rollout_holds.has_own_percent(obj, item.name):
+            stamp = rollout_holds.get_stamp(obj, item.name)
+            obj = rollout_holds.with_hold(obj, item.name, 0 if item.name in held else None, stamp)
     return obj
 
 
-def find_wait(component: Pinned, *, is_held: bool, is_steered: bool) -> str:
-    """Return what must happen before the pin can go, or "".
-
-    If `is_steered`, a controller of 0.8.0 chooses the share of a held component.
-    """
+def find_wait(component: Pinned, *, is_held: bool) -> str:
+    """Return what must happen before the pin can go, or ""."""
     stable, name = component.stable, ref_of(component.service).name
     requested = route_pins.list_targets(component.service)
     named = {target.get("revisionName") for target in requested} - {None}
     if is_held:
-        is_written = named == {stable} and (is_steered or _list_serving(requested) == {stable})
+        is_written = named == {stable} and _list_serving(requested) == {stable}
     else:
         is_written = named <= {stable, component.latest}
     if not is_written:
@@ -122,17 +119,15 @@ def _list_serving(targets: Sequence[Raw]) -> set[str | None]:
 def release_hold(obj: Raw, component: str, stable: Raw) -> Raw:
     """Return the service without the field, or at 0 if its latest revision is not accepted.
 
-    `stable` is its stable Revision, which decides if 0.7.0 has erased the progress. The stamp
+    `stable` is its stable Revision, which decides if the progress is missing. The stamp
     stays, because removing it would restart the pods.
     """
     stamp, status = (
-        rollout_legacy.get_stamp(obj, component),
+        rollout_holds.get_stamp(obj, component),
         get_mapping(obj, "status", "components", component),
     )
     is_latest = get_text(stable, "metadata", "name") == status.get("latestCreatedRevision")
-    has_stamp = (
-        get_text(stable, "metadata", "annotations", rollout_legacy.STAMP_ANNOTATION) == stamp
-    )
+    has_stamp = get_text(stable, "metadata", "annotations", rollout_holds.STAMP_ANNOTATION) == stamp
     has_stamp &= bool(stamp) or rollouts.read_progress(obj) is None
     is_safe = (is_latest and has_stamp) or rollout_pins.is_releasable(obj, component)
-    return rollout_legacy.with_hold(obj, component, None if is_safe else 0, stamp)
+    return rollout_holds.with_hold(obj, component, None if is_safe else 0, stamp)

@@ -8,7 +8,7 @@ from __future__ import annotations
 import zlib
 
 from ingressctl.api.formats.mappings import get_text
-from ingressctl.api.kserve import rollout_legacy, rollouts, route_pins
+from ingressctl.api.kserve import rollout_holds, rollouts, route_pins
 from ingressctl.api.kserve.rollouts import Progress
 from ingressctl.api.observed_generation import get_generation
 from ingressctl.api.records import replace
@@ -57,8 +57,8 @@ def read_current_progress(obj: Raw, component: str) -> Progress | None:
     progress = rollouts.read_progress(obj)
     if progress is None or progress.kserve is None or progress.canary != component:
         return None
-    if progress.is_legacy:
-        is_current = progress.kserve.stamp == rollout_legacy.get_stamp(obj, component)
+    if progress.is_unpinned:
+        is_current = progress.kserve.stamp == rollout_holds.get_stamp(obj, component)
     else:
         is_current = progress.kserve.edit == identify_edit(obj)
     return progress if is_current else None
@@ -71,7 +71,7 @@ def is_releasable(obj: Raw, component: str) -> bool:
         return bool(
             progress and progress.kserve and (progress.is_accepted or progress.kserve.is_skipping)
         )
-    if not (get_stable(obj, component) and rollout_legacy.is_held(obj, component)):
+    if not (get_stable(obj, component) and rollout_holds.is_held(obj, component)):
         return True  # it gets all traffic anyway
     latest = get_text(obj, "status", "components", component, "latestCreatedRevision")
     return bool(progress and progress.is_complete) and latest == get_stable(obj, component)

@@ -89,7 +89,7 @@ class Size(msgspec.Struct, frozen=True, omit_defaults=True, rename="camel"):
     """The canary's last share that every gateway is known to have had."""
     unschedulable_since: Time | None = None
     exchange_at: Time | None = msgspec.field(name="fullAt", default=None)
-    """When the exchange began. 0.10.0 stored this too, and no `exchange`."""
+    """When the exchange began."""
     exchange: Exchange = Exchange()
     handover: Handover | None = None
     leaving: str = ""

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from datetime import datetime
+from functools import lru_cache
 from typing import Annotated, Any, Literal
 
 import msgspec
@@ -12,7 +13,7 @@ from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.formats.proxy_stats import Gateway
 from ingressctl.api.formats.request_metrics import Series
 from ingressctl.api.formats.timestamps import format_timestamp
-from ingressctl.api.kserve import rollout_plans
+from ingressctl.api.kserve import rollout_migrations, rollout_plans
 from ingressctl.api.kserve.gate_tallies import Counters, Sample, Tally
 from ingressctl.api.kserve.rollout_plans import Compare, Plan, PlanError
 from ingressctl.api.kserve.rollout_sizes import Edits, Size, Time
@@ -77,7 +78,7 @@ class Observed(msgspec.Struct, frozen=True, omit_defaults=True, rename="camel"):
     """The edit and the Revision that a rollout is about, if KServe creates the revisions."""
 
     stamp: str = ""
-    """Only 0.8.0 stores this, in place of `edit`."""
+    """Identifies the edit in place of `edit`, while a hold keeps the revision back."""
     revision: str = ""
     """The Revision of the current spec, or "" until it exists."""
     source: str = ""
@@ -99,8 +100,8 @@ class Observed(msgspec.Struct, frozen=True, omit_defaults=True, rename="camel"):
     """Whether the tag `prev` had a host before the Route was pinned."""
 
     @property
-    def is_legacy(self) -> bool:
-        """Whether no pin has been seen yet, as in the state that 0.8.0 stored."""
+    def is_unpinned(self) -> bool:
+        """Whether no pin has been seen yet, or an uninstall has removed it."""
         return not self.edit
 
 
@@ -127,7 +128,7 @@ class Progress(msgspec.Struct, frozen=True, omit_defaults=True, rename="camel"):
     checked_at: Time | None = None
     """The time of this step's latest gate check."""
     failures: int = 0
-    """The number of this step's checks in which a gate failed, and of its crashes."""
+    """The number of this step's checks in which a gate failed."""
     inconclusive: int = 0
     """The number of checks after the pause in which a gate had no usable result."""
     tallies: Mapping[str, Tally] = {}
@@ -150,11 +151,7 @@ class Progress(msgspec.Struct, frozen=True, omit_defaults=True, rename="camel"):
     """Why the plan's steps do not apply: the model is already accepted, or cannot be held back."""
     next_stable: str = ""
     """In Knative mode, the revision of an accepted model, until it is the stable one."""
-    model_suffix: str = ""
-    """Only the annotation has this. It is split off `model`, so that 0.7.0 can read the rest."""
     kserve: Observed | None = None
-    model_digest: str = ""
-    """The hash of the image digests. It is stored apart, so that 0.8.0 can read the identity."""
     served: int | None = None
     """The share that the routes give to the model, if that is not `weight`."""
     wait: str = ""
@@ -236,8 +233,7 @@ class Progress(msgspec.Struct, frozen=True, omit_defaults=True, rename="camel"):
             parts.append(f"KServe keeps the canary at {self.fixed_pods} pod(s) until its promotion")
         for gate, bound in self.latency_bounds.items():
             parts.append(f"gate {gate} checks {bound:g}s, the next bound of the gateway's buckets")
-        # Earlier releases stored the outage as part of the message.
-        if self.is_stable_down and self.share < FULL_PERCENT and STABLE_DOWN not in self.message:
+        if self.is_stable_down and self.share < FULL_PERCENT:
             parts.append(self.outage)
         return "; ".join(filter(None, parts))
 
@@ -288,9 +284,11 @@ class Progress(msgspec.Struct, frozen=True, omit_defaults=True, rename="camel"):
         return bool(self.model) and not (self.is_idle or self.kserve)
 
     @property
-    def is_legacy(self) -> bool:
-        """Whether it belongs to a hold of 0.8.0 (`rollout_legacy`), instead of to a pin."""
-        return self.kserve is not None and self.kserve.is_legacy
+    def is_unpinned(self) -> bool:
+        """Whether it belongs to a hold (`rollout_holds`), instead of to a pin."""
+        return self.kserve is not None and self.kserve.is_unpinned
+
+    is_legacy = is_unpinned
 
     @property
     def is_next_stable(self) -> bool:
@@ -320,7 +318,7 @@ class Progress(msgspec.Struct, frozen=True, omit_defaults=True, rename="camel"):
         )
 
     def has_started(self, backend: str) -> bool:
-        """Return whether a backend has had a ready pod. Up to 0.8.0, only a pause showed that."""
+        """Return whether a backend has had a ready pod. Without a name, a pause shows that."""
         return backend == self.started if self.started else self.serving_since is not None
 
     @property
@@ -329,7 +327,7 @@ class Progress(msgspec.Struct, frozen=True, omit_defaults=True, rename="camel"):
         return self.phase == "Succeeded" and self.weight == FULL_PERCENT
 
     def has_same_model(self, other: Progress) -> bool:
-        """Return whether both are about one model in one canary. 0.6.0 stored no `model`."""
+        """Return whether both are about one model in one canary, even if its hash is unknown."""
         if self.model and other.model:
             return self.canary == other.canary and is_same_model(self.model, other.model)
         return self.revision == other.revision
@@ -396,7 +394,7 @@ class RolloutState(msgspec.Struct, frozen=True):
     pod_crashes: Mapping[str, int] | None = None
     """The crashes of each of the canary's pods, or None if it is unknown which pods those are."""
     interrupted_pods: frozenset[str] = frozenset()
-    """The pods whose new restarts are their node's, and so no failed checks."""
+    """The pods whose new restarts are their node's, and so no crashes."""
     is_stable_down: bool = False
     is_stable_lost: bool = False
     share: int | None = None
@@ -436,7 +434,7 @@ def _describe_pods(size: Size) -> str:
 
 
 def split_model(model: str) -> tuple[str, str]:
-    """Return the part of a model's identity that 0.7.0 knows, and the suffix with its dot."""
+    """Return the prefix of a model's identity, and the suffix with its dot."""
     prefix, dot, suffix = model.partition(".")
     return prefix, dot + suffix
 
@@ -547,14 +545,16 @@ def read_progress(obj: Raw) -> Progress | None:
 def parse_progress(annotations: Mapping[str, object]) -> Progress | None:
     """Return the progress in some annotations, or None if it is missing or malformed."""
     text = annotations.get(PROGRESS_ANNOTATION)
-    if not isinstance(text, str):
-        return None
+    return _decode_progress(text) if isinstance(text, str) else None
+
+
+@lru_cache(maxsize=64)
+def _decode_progress(text: str) -> Progress | None:
+    """One reconcile reads the same text many times."""
     try:
-        stored = msgspec.json.decode(text, type=Progress)
+        return msgspec.json.decode(rollout_migrations.migrate_progress(text), type=Progress)
     except (ValueError, RecursionError):
         return None
-    model = stored.model + stored.model_suffix + stored.model_digest
-    return replace(stored, model=model, model_suffix="", model_digest="")
 
 
 def with_progress(status: Mapping[str, Any], progress: Progress | None) -> Mapping[str, Any]:
@@ -564,11 +564,7 @@ def with_progress(status: Mapping[str, Any], progress: Progress | None) -> Mappi
         return status
     annotations = {key: text for key, text in current.items() if key != PROGRESS_ANNOTATION}
     if progress is not None:
-        model, digest = split_digest(progress.model)
-        prefix, suffix = split_model(model)
-        stored = replace(
-            progress, model=prefix, model_suffix=suffix, model_digest=digest, promote_command=""
-        )
+        stored = replace(progress, promote_command="")
         annotations[PROGRESS_ANNOTATION] = msgspec.json.encode(stored).decode()
     rest = {key: value for key, value in status.items() if key != "annotations"}
     return {**rest, "annotations": annotations} if annotations else rest

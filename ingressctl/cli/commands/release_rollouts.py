@@ -91,7 +91,7 @@ def _release(
                     printer.warn(f"{item.ref}: {item.problem}")
             await _restore_pods(client, flags, selector, kept, printer)
             for configuration in kept:
-                if not configuration.pins_routes:
+                if not configuration.runs_rollouts:
                     await _delete_configuration(client, configuration, printer)
             return releases
 

@@ -16,14 +16,14 @@ from ingressctl.api.formats.selectors import Selector
 from ingressctl.api.kserve import (
     inferenceservices,
     pin_handover,
-    rollout_legacy,
+    rollout_holds,
     rollout_pins,
     rollouts,
     route_labels,
     route_pins,
 )
 from ingressctl.api.kserve.pin_handover import Pinned
-from ingressctl.api.kserve.rollout_legacy import PERCENT_FIELD
+from ingressctl.api.kserve.rollout_holds import PERCENT_FIELD
 from ingressctl.api.records import Record, replace
 from ingressctl.api.refs import Raw, Ref, is_terminating, labels_of, ref_of
 from ingressctl.api.traffic import FULL_PERCENT
@@ -41,6 +41,7 @@ MAX_CONCURRENT_SERVICES = 8
 POLL_SECONDS = 1.0
 TIMEOUT_SECONDS = 40.0
 """How long to wait while no service advances. The hook's four attempts fit in Helm's timeout."""
+_STILL_RUNNING = "a controller still runs its plan; uninstall that first, or remove the plan"
 
 
 class Release(Record):
@@ -69,16 +70,17 @@ async def release_all(
 ) -> list[Release]:
     """Release every held service. Raises ApiStatusError or TransportError if a list fails."""
     pins, releaser = await _list_pins(client, namespaces), _Releaser(client)
-    releases = []
+    releases, refused = [], []
     for obj in await list_objects(client, inferenceservices.KIND, namespaces):
         names = pins.get(ref_of(obj), set())
-        owners = [item for item in configurations if item.runs_rollouts and item.covers(obj)]
-        is_stranded = not owners and rollout_legacy.find_held_component(obj)
-        # 0.9.0 continues a rollout with its pin, and only needs `release_pods`.
-        is_continued = any(item.pins_routes and not item.sizes_revisions for item in owners)
-        if selector.selects(labels_of(obj)) and (names or is_stranded) and not is_continued:
-            releases.append(releaser.release(obj, names, owners))
-    return await asyncio.gather(*releases)
+        is_running = any(item.runs_rollouts and item.covers(obj) for item in configurations)
+        if not selector.selects(labels_of(obj)):
+            continue
+        if names and is_running:
+            refused.append(Release(ref_of(obj), _STILL_RUNNING, has_failed=True))
+        elif names or (rollout_holds.find_held_component(obj) and not is_running):
+            releases.append(releaser.release(obj, names))
+    return [*refused, *await asyncio.gather(*releases)]
 
 
 async def delete_if_unused(client: RestClient, configuration: PinConfiguration) -> bool:
@@ -104,17 +106,12 @@ class _Releaser:
         self._slots = asyncio.Semaphore(MAX_CONCURRENT_SERVICES)
         self._advanced_at = time.monotonic()
 
-    async def release(
-        self, obj: Raw, pins: Collection[str], owners: Sequence[PinConfiguration]
-    ) -> Release:
-        """Release a service. `pins` names its pinned Routes, and `owners` run its plan."""
+    async def release(self, obj: Raw, pins: Collection[str]) -> Release:
+        """Release a service. `pins` names its pinned Routes."""
         ref = ref_of(obj)
-        if any(owner.pins_routes for owner in owners):
-            problem = "a controller still runs its plan; uninstall that first, or remove the plan"
-            return Release(ref, problem, has_failed=True)
         prefix = "its Route stays pinned, so no new model gets traffic: " if pins else ""
         try:
-            held = await (self._unpin(ref, pins, bool(owners)) if pins else self._end_hold(obj))
+            held = await (self._unpin(ref, pins) if pins else self._end_hold(obj))
             result = Release(ref, _describe_holds(held))
         except _BlockedError as error:
             result = Release(ref, f"{prefix}{error}", has_failed=True)
@@ -130,17 +127,17 @@ class _Releaser:
         return result
 
     async def _end_hold(self, obj: Raw) -> Collection[str]:
-        """Remove the field of 0.8.0 or set it to 0, and return the components that stay held."""
-        ref, component = ref_of(obj), rollout_legacy.find_held_component(obj)
+        """Remove the field of a hold or set it to 0, and return the components that stay held."""
+        ref, component = ref_of(obj), rollout_holds.find_held_component(obj)
         name = rollout_pins.get_stable(obj, component)
         async with self._slots:
             stable = await self._get(Ref(*KNATIVE_REVISION, ref.namespace, name)) if name else {}
             stored = await self._edit(
                 ref, lambda now: pin_handover.release_hold(now, component, stable)
             )
-        return [component] if rollout_legacy.is_held(stored, component) else []
+        return [component] if rollout_holds.is_held(stored, component) else []
 
-    async def _unpin(self, ref: Ref, pins: Collection[str], is_steered: bool) -> Collection[str]:
+    async def _unpin(self, ref: Ref, pins: Collection[str]) -> Collection[str]:
         """Remove a service's pins, and return the components whose hold the user must remove."""
         async with self._slots:
             obj = await self._client.get(get_path(ref))
@@ -148,14 +145,13 @@ class _Releaser:
             used = [item for item in components if get_mapping(obj, "spec", item.name)]
             held = pin_handover.select_held(obj, used)
             await self._hold(ref, used, held)
-        await self._wait(ref, [ref_of(item.service).name for item in used], held, is_steered)
+        await self._wait(ref, [ref_of(item.service).name for item in used], held)
         async with self._slots:
-            await self._edit(ref, partial(rollout_legacy.downgrade_progress, held=held), "/status")
+            await self._edit(ref, partial(rollout_holds.unpin_progress, held=held), "/status")
             for item in components:  # Knative would copy the annotation back to the Route
                 await merge(self._client, item.service, rollout_pins.build_copy(None, None))
                 await merge(self._client, item.route, rollout_pins.build_copy(None, None))
-        plan = rollouts.read_plan(obj)
-        return held - {plan.component} if plan and is_steered else held
+        return held
 
     async def _hold(self, ref: Ref, components: Sequence[Pinned], held: frozenset[str]) -> None:
         """Take the share from the unaccepted revisions, and then ask KServe for the same split."""
@@ -174,13 +170,11 @@ class _Releaser:
         )
         await self._edit(ref, lambda obj: pin_handover.set_holds(obj, components, held))
 
-    async def _wait(
-        self, ref: Ref, pins: Collection[str], held: frozenset[str], is_steered: bool
-    ) -> None:
+    async def _wait(self, ref: Ref, pins: Collection[str], held: frozenset[str]) -> None:
         while True:
             async with self._slots:
                 waits = [
-                    pin_handover.find_wait(item, is_held=item.name in held, is_steered=is_steered)
+                    pin_handover.find_wait(item, is_held=item.name in held)
                     for item in await self._read_components(ref, pins)
                 ]
             if not any(waits):

@@ -35,7 +35,7 @@ async def restore(
 
     Raises TransportError, or the first ApiStatusError once every other object is restored.
     """
-    running = [item for item in configurations if item.runs_rollouts and item.sizes_revisions]
+    running = [item for item in configurations if item.runs_rollouts]
     owners = {
         ref_of(obj): obj
         for obj in await list_objects(client, inferenceservices.KIND, namespaces)

@@ -10,7 +10,6 @@ from ingressctl.cluster.client.rest import RestClient
 from ingressctl.reconcile.resources import rbac
 
 PATH = "/apis/admissionregistration.k8s.io/v1/mutatingwebhookconfigurations"
-_PINS_ROUTES = "ingressctl.dev/pins-routes"
 
 
 class PinConfiguration(Record):
@@ -21,10 +20,6 @@ class PinConfiguration(Record):
     """Empty means all."""
     selector: selectors.Selector
     runs_rollouts: bool
-    pins_routes: bool
-    """Unlike `runs_rollouts`, this is false after a rollback to 0.8.0."""
-    sizes_revisions: bool = False
-    """This is false after a rollback to 0.9.0 too."""
 
     def covers(self, service: Raw) -> bool:
         """Return whether an InferenceService belongs to the release."""
@@ -36,16 +31,6 @@ def runs_rollouts(configuration: Raw) -> bool:
     """Return whether a release's main configuration has the webhook for rollouts."""
     webhooks = list_items(configuration, "webhooks")
     return any(webhook.get("name") == "rollouts.ingressctl.dev" for webhook in webhooks)
-
-
-def pins_routes(obj: Raw) -> bool:
-    """Return whether a main configuration or a Deployment belongs to a controller that has pins."""
-    return _PINS_ROUTES in annotations_of(obj)
-
-
-def sizes_revisions(obj: Raw) -> bool:
-    """Return whether that controller also restores the revisions that a rollout has scaled."""
-    return annotations_of(obj).get(_PINS_ROUTES, "true") != "true"
 
 
 async def list_all(client: RestClient) -> list[PinConfiguration]:
@@ -71,11 +56,4 @@ def _parse(obj: Raw, webhook: Raw, main: Raw) -> PinConfiguration:
     except selectors.InvalidSelectorError:
         selector = selectors.parse("")  # then any pin keeps the configuration
     name = obj["metadata"]["name"]
-    return PinConfiguration(
-        name,
-        tuple(namespaces),
-        selector,
-        runs_rollouts(main),
-        pins_routes(main),
-        sizes_revisions(main),
-    )
+    return PinConfiguration(name, tuple(namespaces), selector, runs_rollouts(main))

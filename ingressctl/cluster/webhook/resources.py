@@ -8,7 +8,7 @@ from ingressctl import __version__
 from ingressctl.api.formats import field_paths
 from ingressctl.api.kserve import (
     inferenceservices,
-    rollout_legacy,
+    rollout_holds,
     rollout_pins,
     rollouts,
     route_labels,
@@ -17,7 +17,7 @@ from ingressctl.api.kserve import (
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, is_terminating, kind_of, labels_of, ref_of
 from ingressctl.cluster.cache.cluster_cache import ClusterCache
-from ingressctl.cluster.webhook import json_patch, pin_configurations
+from ingressctl.cluster.webhook import json_patch
 from ingressctl.cluster.webhook.messages import AdmissionRequest, AdmissionResponse
 from ingressctl.cluster.webhook.references import ReferenceFetcher
 from ingressctl.core import findings
@@ -75,7 +75,7 @@ class ResourceWebhooks:
         return _to_response(decisions.review_object(obj, old, self._read_cache().over(fetched)))
 
     async def mutate_rollout(self, request: AdmissionRequest) -> AdmissionResponse:
-        """Keep the fields with which 0.8.0 held back KServe's next revision, until they can go."""
+        """Keep the fields of a hold on KServe's next revision, until they can go."""
         obj, old = request.obj, request.old
         if not self._was_or_is_managed(obj, old):
             return AdmissionResponse()
@@ -97,35 +97,16 @@ class ResourceWebhooks:
         """Deny an edit that escapes a rollout plan, and warn of those that it cannot hold back."""
         obj, old = request.obj, request.old
         if kind_of(obj) == DEPLOYMENT:  # the chart sends only the update that ends rollouts
-            is_downgraded = pin_configurations.pins_routes(
-                obj
-            ) and not pin_configurations.sizes_revisions(obj)
-            warn = self._warn_of_scaled_revisions if is_downgraded else self._warn_of_held_services
-            return AdmissionResponse(warnings=warn())
+            return AdmissionResponse(warnings=self._warn_of_held_services())
         if not self._was_or_is_managed(obj, old):
             return AdmissionResponse()
         return _to_response(decisions.review_rollout(obj, old, self._read_cache()))
-
-    def _warn_of_scaled_revisions(self) -> tuple[str, ...]:
-        """Warn of raised minimum sizes before a rollback to 0.9.0, which would keep them.
-
-        The webhook does not watch Revisions, so it reads each service's rollout progress instead.
-        """
-        stored = map(rollouts.read_progress, self._read_cache().list(inferenceservices.KIND))
-        count = sum(
-            bool(item.size) or not item.is_complete for item in stored if item and item.kserve
-        )
-        warning = (
-            f"after this change, {count} InferenceService(s) keep the minimum sizes or protections "
-            f"that a rollout has set; run release-rollouts of ingressctl {__version__} afterwards"
-        )
-        return (warning,) if count else ()
 
     def _warn_of_held_services(self) -> tuple[str, ...]:
         services = self._read_cache().list(inferenceservices.KIND)
         count = sum(
             any(rollout_pins.get_pinned(obj, name) for name in inferenceservices.COMPONENTS)
-            or bool(rollout_legacy.find_held_component(obj))
+            or bool(rollout_holds.find_held_component(obj))
             for obj in services
         )
         warning = (

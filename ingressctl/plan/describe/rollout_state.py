@@ -6,7 +6,7 @@ from collections.abc import Iterator, Sequence
 
 from ingressctl.api.formats.mappings import get_mapping, get_text, list_items
 from ingressctl.api.kinds import KNATIVE_SERVICE, VIRTUAL_SERVICE
-from ingressctl.api.kserve import rollout_legacy, rollout_pins, rollouts, route_pins
+from ingressctl.api.kserve import rollout_holds, rollout_pins, rollouts, route_pins
 from ingressctl.api.kserve.rollouts import Progress
 from ingressctl.api.refs import Raw, annotations_of
 from ingressctl.core import control_annotations
@@ -102,7 +102,7 @@ def _list_late_followers(obj: Raw) -> Iterator[str]:
     """One with a `canaryTrafficPercent` of its own is not meant to become the stable one."""
     progress = rollouts.read_progress(obj)
     for name, pin in progress.kserve.pins.items() if progress and progress.kserve else ():
-        if pin.is_waiting and not rollout_legacy.is_held(obj, name):
+        if pin.is_waiting and not rollout_holds.is_held(obj, name):
             yield name
 
 

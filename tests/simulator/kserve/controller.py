@@ -8,7 +8,7 @@ import asyncio
 from typing import NamedTuple
 
 from ingressctl.api.formats.mappings import get_mapping, omit_empty, omit_keys
-from ingressctl.api.kserve import inferenceservices, rollout_legacy, rollouts
+from ingressctl.api.kserve import inferenceservices, rollout_holds, rollouts
 from ingressctl.api.kserve.inferenceservices import STOP_ANNOTATION
 from ingressctl.api.kserve.rollout_pins import PREVIOUS_FIELD, STABLE_FIELD
 from ingressctl.api.records import replace
@@ -150,7 +150,7 @@ def _track_revisions(obj, outcome, reader):
             continue
         name = child.body["metadata"]["labels"]["component"]
         stored = get_mapping(obj, "status", "components", name)
-        percent, stable = rollout_legacy.get_percent(obj, name), stored.get(STABLE_FIELD, "")
+        percent, stable = rollout_holds.get_percent(obj, name), stored.get(STABLE_FIELD, "")
         template = child.body["spec"]["template"]
         traffic = knative_traffic.build_targets(percent, stable, annotations_of(template))
         if name in components and rollouts.has_plan_or_state(obj):

@@ -4,7 +4,7 @@ from contextlib import contextmanager
 from dataclasses import replace
 from random import Random
 
-from ingressctl.api.kserve import inferenceservices, rollout_legacy, rollout_pins
+from ingressctl.api.kserve import inferenceservices, rollout_holds, rollout_pins
 from ingressctl.api.kserve.rollouts import with_progress
 from ingressctl.api.refs import Ref, ref_of
 from ingressctl.cluster.client.api_errors import ApiStatusError
@@ -86,7 +86,7 @@ class KServeTeam(Team):
 
     @property
     def percent_field(self):
-        return rollout_legacy.get_percent(self.stored, "predictor")
+        return rollout_holds.get_percent(self.stored, "predictor")
 
     @property
     def revisions(self):

@@ -3,7 +3,7 @@
 import pytest
 
 from ingressctl.api.formats.merge_patch import apply_merge_patch
-from ingressctl.api.kserve import rollout_legacy, rollout_pins, route_pins
+from ingressctl.api.kserve import rollout_holds, rollout_pins, route_pins
 from ingressctl.api.kserve.rollouts import Observed
 from ingressctl.api.records import replace
 from ingressctl.core.kinds import KNATIVE_REVISION
@@ -92,7 +92,7 @@ def store_as_0_8(team):
     observed = Observed(STAMP, progress.kserve.revision, progress.kserve.source)
     team.store_progress(replace(progress, kserve=observed, started="", pod_crashes=None))
     percent = 0 if progress.is_complete else progress.weight
-    held = rollout_legacy.with_hold(team.stored, "predictor", percent, STAMP)
+    held = rollout_holds.with_hold(team.stored, "predictor", percent, STAMP)
     cluster.api.put(apply_merge_patch(held, rollout_pins.build_stable_patch("predictor", stable)))
     for ref in (PREDICTOR, ROUTE):
         cluster.run(10)
@@ -110,7 +110,7 @@ def test_an_upgrade_from_0_8_keeps_the_split_the_pods_and_the_rollout(team, prep
         return progress.phase, progress.serving_since, len(revisions), previous
 
     cluster, seen = team.cluster, []
-    team.fields["annotations"] = {rollout_legacy.STAMP_ANNOTATION: STAMP}
+    team.fields["annotations"] = {rollout_holds.STAMP_ANNOTATION: STAMP}
     prepare(team)
     shares, team.fields = team.shares, {}
     store_as_0_8(team)

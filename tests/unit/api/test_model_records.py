@@ -1,7 +1,5 @@
 """The record of a service's models is bounded, and tolerates damage."""
 
-import json
-
 import pytest
 
 from ingressctl.api.kserve import model_records
@@ -20,25 +18,18 @@ def test_only_the_latest_entries_are_kept():
     assert model_records.parse({MODELS_ANNOTATION: record.encode()}) == record
 
 
-@pytest.mark.parametrize("text", ["", "[]", '{"accepted": 1}', None])
+@pytest.mark.parametrize(
+    "text", ["", "[]", '{"accepted": 1}', '{"rejected": [1]}', '{"suffixes": 1}', None]
+)
 def test_a_damaged_record_counts_as_missing(text):
     assert model_records.parse({MODELS_ANNOTATION: text}) is None
 
 
-def test_0_7_reads_the_prefixes_of_the_stored_models():
-    record = ModelRecord(("a.1", "b"), (Rejection("a.2", 1, "wrong"),))
-    stored = json.loads(record.encode())
-    assert (stored["accepted"], stored["rejected"][0]["model"]) == (["a", "b"], "a")
-    assert model_records.parse({MODELS_ANNOTATION: record.encode()}) == record
-
-
 def test_an_entry_of_0_7_stands_for_one_model():
-    record = ModelRecord(("a", "b")).add_suffix("a.1", is_stable=False)
-    assert record.add_suffix("a.2", is_stable=False).accepted == ("a.1", "b")
+    record = ModelRecord(("a", "b")).complete("", ["a.1", "a.2"])
+    assert record.accepted == ("a.1", "b")
 
 
 def test_an_entry_of_0_7_in_both_lists_does_not_accept_the_rejected_model():
     record = ModelRecord(("a",), (Rejection("a", 1, "wrong"),))
-    assert record.add_suffix("a.2", is_stable=False) == ModelRecord(
-        (), (Rejection("a.2", 1, "wrong"),)
-    )
+    assert record.complete("", ["a.2"]) == ModelRecord((), (Rejection("a.2", 1, "wrong"),))

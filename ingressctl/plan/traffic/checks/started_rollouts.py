@@ -44,6 +44,6 @@ def check(before: Snapshot, after: Simulation) -> Iterator[Finding]:
 
 
 def _is_retried(previous: Progress, progress: Progress) -> bool:
-    """0.6.0 stored no model or attempt. Its progress matches only that of the same attempt."""
+    """A progress without a model matches only that of the same attempt."""
     has_new_attempt = bool(previous.model) and previous.attempt != progress.attempt
     return has_new_attempt or previous.phase == "RolledBack"

@@ -39,7 +39,6 @@ def check(
 ) -> Iterator[Finding]:
     """Report how one of those components can meet the wrong model."""
     remedy = "make each change work with both versions of the other part, and apply them in turn"
-    progress = rollouts.read_progress(before.service.raw)
     if not after.get_component_spec(name):
         if name != "transformer":
             return  # no prediction passes through an explainer
@@ -52,8 +51,6 @@ def check(
         effect = f"the plan controls only the {planned}, so the old {name} calls the new model"
     elif is_skipped or _is_accepted(after):
         return  # both switch together
-    elif progress and progress.is_legacy:
-        effect = f"ingressctl 0.8.0 holds back only the model, so the new {name} calls the old one"
     else:
         effect = (
             f"the new {name} waits until the model is accepted, "

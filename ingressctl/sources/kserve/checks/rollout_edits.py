@@ -183,7 +183,7 @@ def _identify_in_spec(scope: ServiceScope, progress: Progress) -> str:
         return progress.kserve.source
     if rollouts.split_model(progress.model)[1]:
         return rollouts.split_digest(progress.model)[0]
-    return model_identity.identify_canary(scope, progress.canary)  # 0.7.0 or earlier stored it
+    return model_identity.identify_canary(scope, progress.canary)  # the identity is incomplete
 
 
 def _has_model(scope: ServiceScope, progress: Progress) -> bool:

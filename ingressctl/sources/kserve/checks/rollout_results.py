@@ -79,7 +79,7 @@ def check(obj: Raw, progress: Progress, reader: Reader) -> Iterator[Finding]:
 
 
 def _list_released_followers(scope: ServiceScope, canary: str) -> Iterator[str]:
-    """Yield the components that serve a part of the rejected edit, as 0.8.0 let them."""
+    """Yield the components that serve a part of the rejected edit, which a hold allows."""
     latest = get_text(scope.get_component_status(canary), "latestCreatedRevision")
     rejected_at = _get_creation(revision_state.read(scope, latest).raw)
     for name in target.list_followers(scope.service, canary):

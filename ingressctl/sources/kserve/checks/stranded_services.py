@@ -8,9 +8,9 @@ from collections.abc import Iterator
 
 from ingressctl.api.formats.mappings import get_mapping, get_text
 from ingressctl.api.knative import names
-from ingressctl.api.kserve import rollout_legacy, rollouts, route_pins
+from ingressctl.api.kserve import rollout_holds, rollouts, route_pins
 from ingressctl.api.kserve.inferenceservices import COMPONENTS, InferenceService
-from ingressctl.api.kserve.rollout_legacy import PERCENT_FIELD
+from ingressctl.api.kserve.rollout_holds import PERCENT_FIELD
 from ingressctl.api.kserve.rollout_pins import STABLE_FIELD
 from ingressctl.api.refs import Ref, annotations_of, uid_of
 from ingressctl.core.kinds import DEPLOYMENT, KNATIVE_ROUTE, KNATIVE_SERVICE
@@ -28,14 +28,14 @@ def check(context: KServeContext) -> Iterator[Finding]:
         if pinned := _find_pinned(service, context):
             yield from _check_pin(service, pinned, context)
             continue
-        component = rollout_legacy.find_held_component(service.raw)
+        component = rollout_holds.find_held_component(service.raw)
         if component and _is_stranded(service, component, context):
             yield Finding.of(
                 codes.SERVICE_STRANDED,
                 service.ref,
                 path=f"spec.{component}.{PERCENT_FIELD}",
                 component=component,
-                percent=rollout_legacy.get_percent(service.raw, component),
+                percent=rollout_holds.get_percent(service.raw, component),
                 cause=f"{PERCENT_FIELD} was set",
                 remedy=_suggest_release(service, component),
             )
@@ -59,8 +59,7 @@ def _check_pin(
 ) -> Iterator[Finding]:
     stored = context.base.get(service.ref) or service.raw
     progress = rollouts.read_progress(stored)
-    is_downgraded = progress and progress.is_legacy
-    if is_downgraded or ROLLOUTS not in _list_parts(service.namespace, context):
+    if ROLLOUTS not in _list_parts(service.namespace, context):
         command = shlex.join(("ingressctl", "release-rollouts", "-n", service.namespace))
         remedy = f"to hand the traffic back to KServe, run: {command}"
     elif rollouts.PLAN_ANNOTATION in annotations_of(stored) or (progress and progress.is_accepted):
@@ -128,7 +127,7 @@ def _suggest_release(service: InferenceService, component: str) -> str:
     followers = "".join(
         f"The {other} is at 0% too; if it changed with the model, release both in one patch. "
         for other in COMPONENTS
-        if other != component and rollout_legacy.get_percent(service.raw, other) == 0
+        if other != component and rollout_holds.get_percent(service.raw, other) == 0
     )
     return followers + (
         f"{latest} was never promoted, and may have a rejected model. If it is ready and should "

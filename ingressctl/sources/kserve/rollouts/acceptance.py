@@ -6,7 +6,7 @@ from collections.abc import Iterator
 
 from ingressctl.api.kserve.model_records import ModelRecord
 from ingressctl.api.kserve.rollout_plans import Plan
-from ingressctl.api.kserve.rollouts import Progress, is_same_model, split_model
+from ingressctl.api.kserve.rollouts import Progress, is_same_model
 from ingressctl.api.records import replace
 from ingressctl.core import findings
 from ingressctl.core.results.outcome import Event, Finding, Outcome
@@ -25,7 +25,7 @@ def load_history(scope: ServiceScope, plan: Plan) -> History:
     is_first = not record.accepted
     record = record.add_result(progress)
     stable = model_identity.identify_component(scope, "predictor") if scope.is_standard else ""
-    record = _add_suffixes(scope, plan, record, stable)
+    record = record.complete(stable, _iter_canaries(scope, plan))
     if plan.skip and plan.skip not in record.skips:
         component = "predictor" if scope.is_standard else plan.component
         if is_new:  # the record may have been lost, and this value used long ago
@@ -41,17 +41,11 @@ def load_history(scope: ServiceScope, plan: Plan) -> History:
     return History(progress, record, stable)
 
 
-def _add_suffixes(scope: ServiceScope, plan: Plan, record: ModelRecord, stable: str) -> ModelRecord:
-    """Complete the identities that 0.7.0 recorded for the models which the manifest has now."""
-    if all(split_model(model)[1] for model in record.models):
-        return record
-    names = [plan.component]
-    if scope.is_standard:
-        record = record.add_suffix(stable, is_stable=True)
-        names = [canary.predictor.name or "" for canary in scope.service.canaries]
-    for name in names:
-        record = record.add_suffix(model_identity.identify_canary(scope, name), is_stable=False)
-    return record
+def _iter_canaries(scope: ServiceScope, plan: Plan) -> Iterator[str]:
+    """Yield the identity of each model in the manifest that a plan can roll out."""
+    names = [canary.predictor.name or "" for canary in scope.service.canaries]
+    for name in names if scope.is_standard else [plan.component]:
+        yield model_identity.identify_canary(scope, name)
 
 
 def _has_served(scope: ServiceScope) -> bool:

@@ -1,8 +1,8 @@
 """Identify a model by what its pods run: its storage, and its containers with their runtime.
 
 A canary and a predictor with the same model have the same identity, `PREFIX.SUFFIX`. The suffix is
-a hash of every field that can matter. The prefix is the hash that 0.7.0 stored, which covers fewer.
-It must never change, so that either release recognizes the models that the other has recorded.
+a hash of every field that can matter. The prefix covers fewer. Neither may change, because the
+stored verdicts name their models by them.
 In Knative mode, `@DIGEST` follows once Knative has resolved the image tags.
 """
 

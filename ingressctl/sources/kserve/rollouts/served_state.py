@@ -1,12 +1,12 @@
 """Read from Knative's objects what a rollout serves, for the commands that report it.
 
-The stored progress is only as recent as the controller, and 0.8.0 stored no served share.
+The stored progress is only as recent as the controller.
 """
 
 from __future__ import annotations
 
 from ingressctl.api.formats.mappings import get_mapping, get_text, list_items
-from ingressctl.api.kserve import rollout_legacy, rollout_pins, rollouts, route_pins
+from ingressctl.api.kserve import rollout_pins, rollouts, route_pins
 from ingressctl.api.kserve.inferenceservices import PREVIOUS_TAG
 from ingressctl.api.kserve.rollouts import Progress
 from ingressctl.api.records import replace
@@ -42,7 +42,6 @@ def update(obj: Raw, progress: Progress, reader: Reader) -> Progress:
         return progress
     if stable.raw:  # a command may not have read the Revisions
         progress = rollouts.add_outage(progress, scope.service.ref, is_down=stable.is_down)
-    progress = rollout_legacy.add_wait(progress)
     targets = route_pins.list_targets(service, "status")
     is_created = progress.kserve is None or progress.kserve.revision == latest
     if not (targets and is_created) or _has_unknown_shares(scope, progress.canary):
@@ -70,7 +69,7 @@ def summarize_traffic(obj: Raw) -> list[Raw]:
     follows_latest = any(item.get("latestRevision") for item in list_items(status, "traffic"))
     if not (progress and progress.canary == "predictor" and stable):
         return []
-    if follows_latest and (progress.is_legacy or not (seen and seen.revision)):
+    if follows_latest and (progress.is_unpinned or not (seen and seen.revision)):
         return []  # KServe's own targets are current
     name = seen.revision if seen else status.get("latestReadyRevision")
     latest = {"latestRevision": True, "revisionName": name, "percent": progress.share}

@@ -7,7 +7,7 @@ that was rolled back would get traffic again.
 from __future__ import annotations
 
 from ingressctl.api.formats.mappings import get_mapping
-from ingressctl.api.kserve import model_records, rollout_legacy, rollouts
+from ingressctl.api.kserve import model_records, rollouts
 from ingressctl.api.kserve.model_records import ModelRecord
 from ingressctl.api.kserve.rollouts import Comparison, Progress
 from ingressctl.api.records import replace
@@ -55,10 +55,7 @@ def write(
 
 
 def _parse(annotations: Raw) -> _Stored:
-    progress = rollouts.parse_progress(annotations)
-    return progress and rollout_legacy.drop_blocked_clock(progress), model_records.parse(
-        annotations
-    )
+    return rollouts.parse_progress(annotations), model_records.parse(annotations)
 
 
 def _annotate(parent: Raw, progress: Progress | None, record: ModelRecord | None) -> Raw:

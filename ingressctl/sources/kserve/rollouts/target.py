@@ -24,7 +24,7 @@ _MODEL_FIELDS = (
     "storageUri uri storage modelFormat runtime runtimeVersion image command args env "
     "envFrom volumes"
 ).split()
-"""The fields behind `Progress.revision`. Releases up to 0.6.0 must compute the same hash."""
+"""The fields behind `Progress.revision`. A change would restart the stored rollouts."""
 
 
 def find_errors(service: InferenceService, mode: str) -> tuple[FieldError, ...]:

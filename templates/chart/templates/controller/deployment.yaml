@@ -11,7 +11,7 @@ metadata:
     ingressctl.dev/keeps-image-names: "true" # see ingressctl.modelImage
     ingressctl.dev/components: {{ include "ingressctl.components" . | quote }} # see ingressctl.check.removals
     {{- if has "rollouts" .Values.write }}
-    ingressctl.dev/pins-routes: sized # 0.8.0 cannot move a pin, and 0.9.0, with "true", lowers no minimum
+    ingressctl.dev/pins-routes: sized # without it, the webhook of 0.12.0 warns of the upgrade
     {{- end }}
     {{- with include "ingressctl.gateway.listedNamespaces" . }}
     ingressctl.dev/secret-namespaces: {{ quote . }} # for `ingressctl check`

@@ -20,8 +20,6 @@ webhooks:
   matchConditions:
   - name: stops-pinning-routes
     expression: >-
-      !(has(object.metadata.annotations) && 'ingressctl.dev/pins-routes' in object.metadata.annotations) ||
-      object.metadata.annotations['ingressctl.dev/pins-routes'] == 'true' ||
       !object.spec.template.spec.containers.exists(container, has(container.args) &&
       container.args.exists(arg, arg.startsWith('--write=') && arg.contains('rollouts')))
 {{- end }}

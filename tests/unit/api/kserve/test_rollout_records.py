@@ -1,10 +1,8 @@
 """The stored progress and record of models, and what is derived from them."""
 
-import json
-
 import pytest
 
-from ingressctl.api.kserve import model_records, rollout_pins, rollouts
+from ingressctl.api.kserve import rollout_pins, rollouts
 from ingressctl.api.kserve.model_records import ModelRecord, Rejection
 from ingressctl.api.kserve.rollouts import Comparison, Observed, Progress
 from ingressctl.api.records import replace
@@ -60,13 +58,6 @@ def test_an_identity_matches_its_shorter_forms(other, is_same):
     assert (
         rollouts.is_same_model("a.b@c", other) == rollouts.is_same_model(other, "a.b@c") == is_same
     )
-
-
-def test_earlier_releases_read_a_record_without_its_digests():
-    record = ModelRecord(("a.b@c", "d.e"), (Rejection("f.g@h", 1, "wrong"),))
-    assert model_records.parse({rollouts.MODELS_ANNOTATION: record.encode()}) == record
-    stored = json.loads(record.encode())
-    assert (stored["accepted"], stored["suffixes"]) == (["a", "d"], [".b", ".e", ".g"])
 
 
 def test_an_entry_without_a_digest_stands_for_the_first_image():

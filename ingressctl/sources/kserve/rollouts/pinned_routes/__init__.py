@@ -7,7 +7,7 @@ KServe asks Knative to send all traffic to the latest revision. The controller o
    gets nothing, whatever created it.
 2. A webhook keeps that traffic for every other writer (`api.kserve.route_pins`). Knative accepts
    the result, and reports the real split to KServe.
-3. The service's spec and KServe's status fields are written only to end a pin, or a hold of 0.8.0.
+3. The service's spec and KServe's status fields are written only to end a pin, or a hold.
 
 `revisions` observes, `history` and `phase` decide, and `pinning` writes. `admission` refuses the
 edits that no pin can hold back. The steps, the comparison and the record of models are those of

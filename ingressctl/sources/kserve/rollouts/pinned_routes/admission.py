@@ -6,9 +6,9 @@ from collections.abc import Iterator
 
 from ingressctl.api import backups
 from ingressctl.api.formats.mappings import get_mapping
-from ingressctl.api.kserve import model_records, rollout_legacy, rollout_pins, rollouts
+from ingressctl.api.kserve import model_records, rollout_holds, rollout_pins, rollouts
 from ingressctl.api.kserve.inferenceservices import STOP_ANNOTATION
-from ingressctl.api.kserve.rollout_legacy import PERCENT_FIELD
+from ingressctl.api.kserve.rollout_holds import PERCENT_FIELD
 from ingressctl.api.refs import Raw, format_annotation_path, ref_of
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader
@@ -28,8 +28,8 @@ def mutate(obj: Raw, old: Raw | None, reader: Reader) -> tuple[Raw, tuple[Findin
         return obj, ()  # `review` refuses it
     held, component = before and scopes.find_component(before), scopes.find_component(after)
     warnings = tuple(_check_effect(obj, old, after, component)) if component else ()
-    if before and held and rollout_legacy.has_hold(before.service.raw, held):
-        obj = rollout_legacy.keep_hold(
+    if before and held and rollout_holds.has_hold(before.service.raw, held):
+        obj = rollout_holds.keep_hold(
             obj,
             before.service.raw,
             held,
@@ -94,9 +94,9 @@ def _check_effect(
     obj: Raw, old: Raw | None, scope: ServiceScope, component: str
 ) -> Iterator[Finding]:
     """Warn of a field that the pin overrides, and of a service on which the plan has no effect."""
-    ref, given = scope.service.ref, rollout_legacy.get_percent(obj, component)
-    is_own = given == 0 and rollout_legacy.has_own_percent(old or obj, component)
-    if given not in (None, rollout_legacy.get_percent(old or {}, component)) and not is_own:
+    ref, given = scope.service.ref, rollout_holds.get_percent(obj, component)
+    is_own = given == 0 and rollout_holds.has_own_percent(old or obj, component)
+    if given not in (None, rollout_holds.get_percent(old or {}, component)) and not is_own:
         path = f"spec.{component}.{PERCENT_FIELD}"
         yield Finding.of(
             codes.PERCENT_OVERRIDDEN,
@@ -173,7 +173,7 @@ def _check_new_model(
 def _is_unguarded(scope: ServiceScope, component: str) -> bool:
     """Return whether a revision serves, and neither a pin nor a hold keeps the next one back."""
     obj = scope.service.raw
-    is_guarded = rollout_pins.get_pinned(obj, component) or rollout_legacy.has_own_percent(
+    is_guarded = rollout_pins.get_pinned(obj, component) or rollout_holds.has_own_percent(
         obj, component
     )
     return bool(scope.get_component_status(component).get("latestReadyRevision")) and not is_guarded

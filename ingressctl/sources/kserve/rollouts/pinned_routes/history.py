@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from ingressctl.api.kserve import model_records, rollout_legacy, rollout_pins, route_pins
+from ingressctl.api.kserve import model_records, rollout_holds, rollout_pins, route_pins
 from ingressctl.api.kserve.inferenceservices import PREVIOUS_TAG
 from ingressctl.api.kserve.model_records import ModelRecord
 from ingressctl.api.kserve.rollout_plans import Plan
@@ -49,13 +49,13 @@ def load(scope: ServiceScope, plan: Plan, canary: Component) -> tuple[History, O
 def _update(scope: ServiceScope, before: Observed, canary: Component) -> Observed:
     """Storing the `source` of an edited runtime also makes KServe before 0.16 apply that edit."""
     obj, served = scope.service.raw, route_pins.list_tags(canary.routing, "status")
-    had_prev = before.is_legacy and PREVIOUS_TAG in served and LATEST not in served
+    had_prev = before.is_unpinned and PREVIOUS_TAG in served and LATEST not in served
     return Observed(
         revision=canary.latest.name,
         source=canary.source,
         is_skipping=before.is_skipping and before.source == canary.source,
         edit=rollout_pins.identify_edit(obj),
-        has_hold=rollout_legacy.has_own_percent(obj, canary.name),
+        has_hold=rollout_holds.has_own_percent(obj, canary.name),
         keeps_prev=before.keeps_prev or had_prev,
     )
 

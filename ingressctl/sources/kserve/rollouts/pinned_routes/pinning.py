@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable, Iterator
 
 from ingressctl.api.formats.mappings import get_text
-from ingressctl.api.kserve import rollout_legacy, rollout_pins, rollouts, route_pins
+from ingressctl.api.kserve import rollout_holds, rollout_pins, rollouts, route_pins
 from ingressctl.api.kserve.inferenceservices import PREVIOUS_TAG
 from ingressctl.api.kserve.rollouts import Progress
 from ingressctl.api.kserve.route_pins import Target
@@ -142,7 +142,7 @@ def unpin(scope: ServiceScope, names: Iterable[str]) -> Iterator[Patch]:
 
 
 def remove_hold(obj: Raw, progress: Progress) -> Iterator[Patch]:
-    """Yield the patch that removes the field of 0.8.0, once the pin has replaced it.
+    """Yield the patch that removes the field of a hold, once the pin has replaced it.
 
     KServe's webhook must admit that write, so it waits until nothing else is left to do.
     """
@@ -153,5 +153,5 @@ def remove_hold(obj: Raw, progress: Progress) -> Iterator[Patch]:
         "RolledBack",
     ) and progress == rollouts.read_progress(obj)
     if is_over and observed and observed.has_hold and observed.pins[progress.canary].stable:
-        body = {"spec": {progress.canary: {rollout_legacy.PERCENT_FIELD: None}}}
+        body = {"spec": {progress.canary: {rollout_holds.PERCENT_FIELD: None}}}
         yield Patch(ref_of(obj), body, version=version_of(obj))

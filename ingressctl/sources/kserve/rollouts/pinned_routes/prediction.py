@@ -17,7 +17,7 @@ from collections.abc import Iterable
 from datetime import datetime
 
 from ingressctl.api.formats.mappings import get_mapping, omit_keys
-from ingressctl.api.kserve import inferenceservices, rollout_legacy, rollout_pins, rollouts
+from ingressctl.api.kserve import inferenceservices, rollout_holds, rollout_pins, rollouts
 from ingressctl.api.kserve.model_records import ModelRecord
 from ingressctl.api.kserve.rollout_plans import Plan
 from ingressctl.api.kserve.rollout_waits import Reason
@@ -66,8 +66,8 @@ def admit(obj: Raw, old: Raw | None, reader: Reader) -> tuple[Raw, tuple[Finding
     before, after = scopes.build(old, reader) if old else None, scopes.build(obj, reader)
     if not (old and before and after and (name := scopes.find_component(after))):
         return held, warnings
-    if stamp := rollout_legacy.get_stamp(old, name):  # the webhook of 0.8.0 changes it in a dry run
-        obj = rollout_legacy.with_hold(obj, name, rollout_legacy.get_percent(old, name), stamp)
+    if stamp := rollout_holds.get_stamp(old, name):  # a dry run may have changed it
+        obj = rollout_holds.with_hold(obj, name, rollout_holds.get_percent(old, name), stamp)
     stored = rollouts.read_progress(old)
     if not (stored and stored.kserve and stored.canary == name):
         seen = Observed(edit=rollout_pins.identify_edit(old), keeps_prev=_has_prev(old, name))
@@ -77,14 +77,14 @@ def admit(obj: Raw, old: Raw | None, reader: Reader) -> tuple[Raw, tuple[Finding
 
 def _has_prev(old: Raw, name: str) -> bool:
     """Return whether a canary that was started by hand has the host `prev` without tag routing."""
-    is_split = rollout_legacy.is_held(old, name) and bool(rollout_pins.get_stable(old, name))
+    is_split = rollout_holds.is_held(old, name) and bool(rollout_pins.get_stable(old, name))
     return is_split and not _list_tags(old, name)
 
 
 def _adopt(old: Raw, name: str, plan: Plan | None) -> Progress:
     """A new plan accepts the stable model, and rolls out a canary that was started by hand."""
     latest = get_mapping(old, "status", "components", name).get("latestCreatedRevision")
-    if plan and rollout_legacy.is_held(old, name) and latest != rollout_pins.get_stable(old, name):
+    if plan and rollout_holds.is_held(old, name) and latest != rollout_pins.get_stable(old, name):
         return comparison.hold(plan, rollouts.start_step(plan, 1, name, ""))
     return Progress(name, "Succeeded", 1, 1, FULL_PERCENT)
 
@@ -98,7 +98,7 @@ def _assume_seen(obj: Raw) -> Raw:
         name: replace(pin, stable=rollout_pins.get_stable(obj, name))
         for name, pin in seen.pins.items()
     }
-    edit = "" if progress.is_legacy else rollout_pins.identify_edit(obj)
+    edit = "" if progress.is_unpinned else rollout_pins.identify_edit(obj)
     return _store(obj, replace(progress, kserve=replace(seen, edit=edit, revision="", pins=pins)))
 
 
@@ -111,7 +111,7 @@ def apply_progress(obj: Raw) -> Raw:
     progress = rollouts.read_progress(obj)
     if not (progress and (seen := progress.kserve) and rollouts.read_plan(obj)):
         return obj
-    name, seen = progress.canary, replace(seen, keeps_prev=seen.keeps_prev or progress.is_legacy)
+    name, seen = progress.canary, replace(seen, keeps_prev=seen.keeps_prev or progress.is_unpinned)
     stable = LATEST if progress.is_accepted else rollout_pins.get_stable(obj, name) or LATEST
     served = replace(progress, weight=progress.share, kserve=seen)
     targets = pinning.split(served, stable, LATEST, _list_tags(obj, name))
@@ -210,14 +210,14 @@ def _observe(scope: ServiceScope, progress: Progress, seen: Observed | None) -> 
     """Add the models in the spec. A follower waits if its own differs from the one last seen."""
     obj, pins = scope.service.raw, {}
     seen = seen or Observed(edit=rollout_pins.identify_edit(obj))
-    followers = [] if seen.is_legacy else target.list_followers(scope.service, progress.canary)
+    followers = [] if seen.is_unpinned else target.list_followers(scope.service, progress.canary)
     for name in followers:
         pin, source = seen.pins.get(name, Pin()), model_identity.identify_component(scope, name)
         is_waiting = pin.is_waiting or (pin.source not in ("", source) and not progress.is_accepted)
         pins[name] = replace(pin, source=source, is_waiting=is_waiting)
     stable = "" if progress.is_complete else rollout_pins.get_stable(obj, progress.canary)
     pin = seen.pins.get(progress.canary, Pin())
-    if not (seen.is_legacy and progress.kserve):  # an unchanged progress of 0.8.0 stays as it is
+    if not (seen.is_unpinned and progress.kserve):  # an unchanged progress of a hold stays as it is
         pins[progress.canary] = replace(pin, stable=pin.stable or stable)
     source = model_identity.identify_component(scope, progress.canary) or seen.source
     revision = seen.revision if source == seen.source else ""

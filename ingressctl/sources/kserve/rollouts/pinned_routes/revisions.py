@@ -10,7 +10,7 @@ from datetime import datetime
 from functools import cache
 
 from ingressctl.api.formats.mappings import get_mapping, get_text
-from ingressctl.api.kserve import pod_texts, rollout_legacy, rollout_pins, route_pins
+from ingressctl.api.kserve import pod_texts, rollout_holds, rollout_pins, route_pins
 from ingressctl.api.kserve.configmaps import ConfigError
 from ingressctl.api.kserve.rollouts import Pin
 from ingressctl.api.observed_generation import get_generation, is_observed
@@ -102,12 +102,12 @@ def _find_stable(scope: ServiceScope, name: str, service: Raw, route: Raw) -> st
     """Return the pinned revision.
 
     Without a pin, it is the first of these that exists: the one that an earlier pin has recorded,
-    the one that a hold of 0.8.0 has kept, one that KServe names beside a canary, the latest ready.
+    the one that a hold has kept, one that KServe names beside a canary, the latest ready.
     """
     if route_pins.is_pinned(route):
         return route_pins.get_stable(route)
     known = [route_pins.get_stable(route), route_pins.get_stable(service)]
-    if service and rollout_legacy.is_held(scope.service.raw, name):
+    if service and rollout_holds.is_held(scope.service.raw, name):
         known.append(get_text(scope.service.status, "components", name, rollout_pins.STABLE_FIELD))
     known += (target.get("revisionName") or "" for target in route_pins.list_targets(service))
     existing = (item for item in known if revision_state.read(scope, item).raw)

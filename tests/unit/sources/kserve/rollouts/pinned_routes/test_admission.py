@@ -6,7 +6,7 @@ import pytest
 
 from ingressctl.api import backups
 from ingressctl.api.formats.merge_patch import apply_merge_patch
-from ingressctl.api.kserve import rollout_legacy, rollouts
+from ingressctl.api.kserve import rollout_holds, rollouts
 from ingressctl.api.kserve.inferenceservices import STOP_ANNOTATION
 from ingressctl.api.kserve.rollouts import PLAN_ANNOTATION, Observed
 from ingressctl.api.records import replace
@@ -67,7 +67,7 @@ def build(annotations, image="v1", status=None, percent=None, stamp=""):
     obj = builders.service(
         {"predictor": {"containers": [{"image": image}]}}, annotations=annotations
     )
-    return rollout_legacy.with_hold({**obj, "status": status or {}}, "predictor", percent, stamp)
+    return rollout_holds.with_hold({**obj, "status": status or {}}, "predictor", percent, stamp)
 
 
 def build_reader():
@@ -183,7 +183,7 @@ def test_a_field_or_a_plan_without_effect_draws_a_warning(old, new, codes):
 def test_the_hold_of_0_8_0_is_kept_while_it_is_needed(stored, annotations, image, given, expected):
     old, new = build(PLANNED, percent=stored, stamp="a"), build(annotations, image, percent=given)
     obj, _ = admission.mutate(new, old, build_reader())
-    assert obj == rollout_legacy.with_hold(new, "predictor", *expected)
+    assert obj == rollout_holds.with_hold(new, "predictor", *expected)
 
 
 def test_a_users_own_percentage_outlasts_the_plan():

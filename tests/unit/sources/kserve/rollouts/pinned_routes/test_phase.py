@@ -2,7 +2,7 @@
 
 import pytest
 
-from ingressctl.api.kserve import rollout_legacy, rollouts, route_pins
+from ingressctl.api.kserve import rollout_holds, rollouts, route_pins
 from ingressctl.api.kserve.inferenceservices import STOP_ANNOTATION
 from ingressctl.api.kserve.rollouts import MODELS_ANNOTATION, PLAN_ANNOTATION
 from ingressctl.api.records import replace
@@ -189,9 +189,9 @@ def test_the_field_of_0_8_0_is_removed_once_no_rollout_runs(service, stored, has
     service.store(**stored, kserve=replace(service.progress.kserve, has_hold=has_hold))
     service.edit()
     service.reconcile()
-    assert rollout_legacy.get_percent(service.obj, "predictor") == 0  # the progress is stored first
+    assert rollout_holds.get_percent(service.obj, "predictor") == 0  # the progress is stored first
     service.reconcile()
-    assert rollout_legacy.get_percent(service.obj, "predictor") == percent
+    assert rollout_holds.get_percent(service.obj, "predictor") == percent
 
 
 @pytest.mark.parametrize(

@@ -6,7 +6,7 @@ import pytest
 
 from ingressctl.api.formats.mappings import omit_keys
 from ingressctl.api.formats.merge_patch import apply_merge_patch
-from ingressctl.api.kserve import rollout_legacy, rollout_pins, rollouts, route_pins
+from ingressctl.api.kserve import rollout_holds, rollout_pins, rollouts, route_pins
 from ingressctl.api.kserve.inferenceservices import STOP_ANNOTATION
 from ingressctl.api.kserve.rollout_pins import STABLE_FIELD
 from ingressctl.api.kserve.rollouts import MODELS_ANNOTATION, PLAN_ANNOTATION, Observed
@@ -242,8 +242,8 @@ def test_a_new_service_is_admitted_as_it_is(service):
 
 
 def test_a_dry_run_does_not_change_the_hold_of_0_8_0(service):
-    service.obj = rollout_legacy.with_hold(service.obj, "predictor", 50, "stored")
-    obj, _ = admit(service, **rollout_legacy.with_hold(service.obj, "predictor", 0, "dry run"))
+    service.obj = rollout_holds.with_hold(service.obj, "predictor", 50, "stored")
+    obj, _ = admit(service, **rollout_holds.with_hold(service.obj, "predictor", 0, "dry run"))
     assert obj["spec"] == service.obj["spec"]
 
 

@@ -1,8 +1,7 @@
-"""The formats in which earlier releases stored a rollout.
+"""Keep KServe's latest revision back with a *hold*, which is a `canaryTrafficPercent` in the spec.
 
-0.8.0 kept KServe's latest revision back with a *hold*: `canaryTrafficPercent` and a stamp in the
-spec. An upgrade finds those fields, and an uninstall hands a service back in the same form.
-`Progress.is_legacy` recognizes the progress that belongs to a hold.
+An uninstall hands a service back to KServe with a hold. An installation can also find one, with a
+stamp beside it, and replaces it with a pin. `Progress.is_unpinned` marks the progress of a hold.
 """
 
 from __future__ import annotations
@@ -10,16 +9,12 @@ from __future__ import annotations
 from ingressctl.api.formats.mappings import get_mapping, get_text, omit_keys
 from ingressctl.api.kserve import rollouts
 from ingressctl.api.kserve.inferenceservices import COMPONENTS
-from ingressctl.api.kserve.rollout_waits import Reason
-from ingressctl.api.kserve.rollouts import Progress
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw
 from ingressctl.api.traffic import FULL_PERCENT
 
 PERCENT_FIELD = "canaryTrafficPercent"
 STAMP_ANNOTATION = "ingressctl.dev/rollout-stamp"
-
-_BLOCKED_BY_TRANSFORMER = "(IC7213)"
 
 
 def get_percent(obj: Raw, component: str) -> int | None:
@@ -29,7 +24,7 @@ def get_percent(obj: Raw, component: str) -> int | None:
 
 
 def get_stamp(obj: Raw, component: str) -> str:
-    """Return the mark that 0.8.0 gave to the component's last edit, or ""."""
+    """Return the mark of the edit that a hold belongs to, or ""."""
     return get_text(obj, "spec", component, "annotations", STAMP_ANNOTATION)
 
 
@@ -46,7 +41,7 @@ def has_own_percent(obj: Raw, component: str) -> bool:
     progress = rollouts.read_progress(obj)
     if progress is None or progress.kserve is None or progress.canary != component:
         return bool(get_stamp(obj, component))
-    return progress.kserve.has_hold or progress.is_legacy
+    return progress.kserve.has_hold or progress.is_unpinned
 
 
 def with_hold(obj: Raw, component: str, percent: int | None, stamp: str) -> Raw:
@@ -101,27 +96,10 @@ def has_hold(obj: Raw, component: str) -> bool:
     return bool(get_stamp(obj, component)) or has_own_percent(obj, component)
 
 
-def add_wait(progress: Progress) -> Progress:
-    """Return the progress with its `wait`, which 0.8.0 stored only as a sentence."""
-    if not progress.is_legacy:
-        return progress
-    if not progress.message.startswith("waiting for "):
-        return replace(progress, wait="")
-    reasons = (Reason.KSERVE, Reason.KNATIVE)
-    named = (reason for reason in reasons if f" for {reason} " in progress.message)
-    return replace(progress, wait=next(named, Reason.STARTING).value)
-
-
-def drop_blocked_clock(progress: Progress) -> Progress:
-    """0.7.0 stored the start of the wait for a transformer, which must not time out."""
-    is_blocked = progress.message.endswith(_BLOCKED_BY_TRANSFORMER)
-    return replace(progress, waiting_since=None) if is_blocked else progress
-
-
-def downgrade_progress(obj: Raw, held: frozenset[str]) -> Raw:
-    """Return the service with its progress in 0.8.0's form, which marks the hold as a plan's."""
+def unpin_progress(obj: Raw, held: frozenset[str]) -> Raw:
+    """Return the service with a progress that has no pin, and marks the hold as a plan's."""
     progress = rollouts.read_progress(obj)
-    if not (progress and progress.kserve) or progress.is_legacy:
+    if not (progress and progress.kserve) or progress.is_unpinned:
         return obj
     before, stamp = progress.kserve, get_stamp(obj, progress.canary)
     if progress.canary in held:

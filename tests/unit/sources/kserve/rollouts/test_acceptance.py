@@ -11,6 +11,7 @@ from ingressctl.sources.kserve.rollouts import acceptance, model_identity
 from tests.unit.sources.kserve.inferenceservice import builders
 from tests.unit.sources.kserve.rollouts.knative_objects import REJECTED
 from tests.unit.sources.kserve.rollouts.managed_objects import ManagedService
+from tests.unit.sources.kserve.rollouts.model_records import rename_models
 from tests.unit.sources.kserve.rollouts.standard_objects import (
     AVAILABLE,
     SERVING,
@@ -89,7 +90,7 @@ def test_an_entry_of_0_7_0_stands_for_the_model_in_the_manifest(mode, component)
     service.store(**REJECTED)
     service.reconcile()
     record = service.record
-    old = record.rename(lambda model: rollouts.split_model(model)[0])
+    old = rename_models(record, lambda model: rollouts.split_model(model)[0])
     service.patch(
         status={"annotations": {PROGRESS_ANNOTATION: None, MODELS_ANNOTATION: old.encode()}}
     )

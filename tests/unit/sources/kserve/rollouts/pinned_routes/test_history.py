@@ -77,7 +77,8 @@ def test_entries_without_a_digest_get_that_of_their_revision(service):
     service.store(**REJECTED)
     for name in ("v1", "v2"):
         service.put(API, "Revision", name, status={"containerStatuses": [{"imageDigest": name}]})
-    assert ["@" in model for model in load(service)[0].record.models] == [True, True]
+    record = load(service)[0].record
+    assert ["@" in model for model in (*record.accepted, record.rejected[0].model)] == [True, True]
 
 
 @pytest.mark.parametrize(

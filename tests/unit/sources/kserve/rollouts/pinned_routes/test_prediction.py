@@ -23,6 +23,7 @@ from tests.unit.sources.kserve.rollouts.knative_objects import (
     REJECTED,
     Service,
 )
+from tests.unit.sources.kserve.rollouts.model_records import rename_models
 
 
 def build_as_kserve(obj, **_):
@@ -104,7 +105,7 @@ def test_an_unchanged_service_keeps_its_progress_and_its_served_share(service, s
 def test_a_skip_accepts_one_model_to_which_a_revert_returns_at_once(service):
     assert predict(service, "skip: INC-1", predictor="v2") == [100, 100]
     assert predict(service, predictor="v3") == [50, 100]
-    record = service.record.rename(lambda model: f"{model}@digest")
+    record = rename_models(service.record, lambda model: f"{model}@digest")
     service.patch(status={"annotations": {MODELS_ANNOTATION: record.encode()}})
     assert predict(service, predictor="v2") == [100, 100]
 

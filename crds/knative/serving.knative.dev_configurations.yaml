@@ -4,6 +4,10 @@ metadata:
   name: configurations.serving.knative.dev
   labels:
     duck.knative.dev/podspecable: 'true'
+  annotations:
+    argocd.argoproj.io/sync-options: Prune=false,Delete=false
+    helm.sh/resource-policy: keep
+    kustomize.toolkit.fluxcd.io/prune: disabled
 spec:
   group: serving.knative.dev
   names:

@@ -5,6 +5,10 @@ metadata:
   labels:
     duck.knative.dev/addressable: 'true'
     duck.knative.dev/podspecable: 'true'
+  annotations:
+    argocd.argoproj.io/sync-options: Prune=false,Delete=false
+    helm.sh/resource-policy: keep
+    kustomize.toolkit.fluxcd.io/prune: disabled
 spec:
   group: serving.knative.dev
   names:

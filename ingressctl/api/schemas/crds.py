@@ -23,6 +23,13 @@ from ingressctl.api.records import Record
 
 Schema = dict[str, Any]
 
+_KEEP = {
+    "argocd.argoproj.io/sync-options": "Prune=false,Delete=false",
+    "helm.sh/resource-policy": "keep",
+    "kustomize.toolkit.fluxcd.io/prune": "disabled",
+}
+"""Deleting a CRD deletes all of its objects, so no deployer may prune or uninstall one."""
+
 _DROPPED = frozenset({"title", "additionalProperties", "default", "$defs"})
 
 
@@ -157,10 +164,11 @@ def build_manifest(definition: CrdDefinition) -> dict[str, Any]:
     if definition.categories:
         names["categories"] = list(definition.categories)
     labels = {"labels": dict(definition.labels)} if definition.labels else {}
+    name = f"{definition.plural}.{definition.group}"
     return {
         "apiVersion": "apiextensions.k8s.io/v1",
         "kind": "CustomResourceDefinition",
-        "metadata": {"name": f"{definition.plural}.{definition.group}", **labels},
+        "metadata": {"name": name, **labels, "annotations": dict(_KEEP)},
         "spec": {
             "group": definition.group,
             "names": names,

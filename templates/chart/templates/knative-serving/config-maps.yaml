@@ -14,6 +14,7 @@ metadata:
   annotations:
     helm.sh/resource-policy: keep
     argocd.argoproj.io/sync-options: Prune=false,Delete=false
+    kustomize.toolkit.fluxcd.io/prune: disabled
 {{- end }}
 {{- range $suffix, $data := include "ingressctl.serving.config" . | fromYaml }}
 {{- $name := printf "config-%s" $suffix }}
@@ -32,6 +33,7 @@ metadata:
   annotations:
     helm.sh/resource-policy: keep
     argocd.argoproj.io/sync-options: Prune=false,Delete=false
+    kustomize.toolkit.fluxcd.io/prune: disabled
 {{- /* Helm adopts what an uninstalled release left, and would keep keys such as its domain. */}}
 {{- $leftovers := list }}
 {{- range $.Release.IsInstall | ternary (dig "metadata" "managedFields" list $stored) list }}

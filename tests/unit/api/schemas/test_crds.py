@@ -101,3 +101,11 @@ def test_canaries_name_their_bounds_and_need_no_model_name() -> None:
 def test_no_anchors() -> None:
     assert all("&id" not in text for text in crds.render_files().values())
     assert all(yaml.safe_load(text)["kind"] for text in crds.render_files().values())
+
+
+@pytest.mark.parametrize("path", sorted(FOLDER.rglob("*.yaml")), ids=lambda path: path.stem)
+def test_no_deployer_deletes_a_crd(path: Path) -> None:
+    annotations = yaml.load(path.read_text(), yaml.CSafeLoader)["metadata"]["annotations"]
+    assert annotations["argocd.argoproj.io/sync-options"] == "Prune=false,Delete=false"
+    assert annotations["kustomize.toolkit.fluxcd.io/prune"] == "disabled"
+    assert annotations["helm.sh/resource-policy"] == "keep"

@@ -5,9 +5,11 @@ from dataclasses import replace
 import pytest
 
 from ingressctl.api.kserve.inferenceservices import TAG_ANNOTATION, TLS_ANNOTATION
+from ingressctl.api.model_host import MODELS
 from ingressctl.api.refs import Ref, ref_of
 from ingressctl.core.kinds import DEPLOYMENT
 from ingressctl.sources.kserve.common import template_metadata
+from ingressctl.sources.kserve.inferencegraph import standard_workload
 from ingressctl.sources.kserve.inferenceservice.workloads import grace_periods
 from ingressctl.sources.kserve.inferenceservice.workloads.grace_periods import FIELD
 from tests.simulator import installations
@@ -85,6 +87,9 @@ def test_the_pods_of_an_earlier_release_stay(cluster, desired, monkeypatch):
     [
         ({}, (DELAY, 65)),
         ({"timeout": 300}, (DELAY, 305)),
+        ({"timeout": 0}, (DELAY, 605)),
+        ({"annotations": {MODELS: "chat"}}, (DELAY, 605)),
+        ({"annotations": {MODELS: "chat"}, "timeout": 30}, (DELAY, 605)),
         ({"hook": OWN_HOOK}, (OWN_HOOK, 70)),
         ({FIELD: 20}, (DELAY, 20)),
         ({FIELD: 3}, (None, 3)),
@@ -92,6 +97,23 @@ def test_the_pods_of_an_earlier_release_stay(cluster, desired, monkeypatch):
 )
 def test_a_new_pod_gets_the_delay_and_the_period_that_it_lacks(cluster, fields, expected):
     assert get_shutdown(deploy(cluster, STANDARD, **fields)) == expected
+
+
+def test_the_predictor_outlives_the_requests_of_its_transformer(cluster):
+    manifest = replace(STANDARD, transformer="t1").build()[SERVICE]
+    manifest["spec"]["transformer"]["timeout"] = 300
+    cluster.apply(manifest)
+    cluster.settle()
+    assert cluster.api.objects[PREDICTOR]["spec"]["template"]["spec"][FIELD] == 305
+
+
+def test_a_router_outlives_its_last_request_from_its_next_rollout(cluster, monkeypatch):
+    router, graph = Ref(*DEPLOYMENT, *GRAPH[2:]), replace(STANDARD, graph_timeout=100)
+    with monkeypatch.context() as earlier:
+        earlier.setattr(standard_workload, "_extend_grace_period", lambda _, body: body)
+        before = deploy(cluster, graph)
+    assert deploy(cluster, graph, {TAG_ANNOTATION: "false"}) == before
+    assert deploy(cluster, graph, {"prometheus.io/scrape": "true"})[router]["spec"][FIELD] == 130
 
 
 def test_new_defaults_wait_for_the_next_rollout(cluster):
@@ -113,7 +135,7 @@ def test_the_delay_replaces_only_a_hook_that_came_from_the_spec(manager, expecte
     fields = {"f:spec": {"f:template": {"f:spec": {"f:containers": owned}}}}
     stored = build(lifecycle={"preStop": OWN_HOOK})
     stored["metadata"] = {"managedFields": [{"manager": manager, "fieldsV1": fields}]}
-    updated = grace_periods.add_defaults(build(), stored, None, can_sleep=True)
+    updated = grace_periods.add_defaults(build(), stored, 60, can_sleep=True)
     assert get_shutdown({PREDICTOR: updated["spec"]["template"]})[0] == expected
 
 

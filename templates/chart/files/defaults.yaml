@@ -61,7 +61,7 @@ gateway:
   upstreamIdleTimeoutSeconds: 1
   internal: {enabled: true}
   trustedProxies: {hops: 0, cidrs: []}
-  drain: {delaySeconds: 10, timeoutSeconds: 300}
+  drain: {delaySeconds: 10, timeoutSeconds: 600}
   limits:
     bufferMiB: 1
     maxBackendUploads: 0

@@ -39,9 +39,6 @@ from ingressctl.sources.kserve.common import (
 from ingressctl.sources.kserve.inferencegraph import router_pod, standard_workload
 from ingressctl.sources.kserve.inferencegraph.scope import GraphScope
 
-DEFAULT_TIMEOUT = 60
-"""The router's default request timeout, in seconds."""
-
 
 def is_private(scope: GraphScope, ingress: IngressConfig) -> bool:
     """Return whether the graph must not be exposed outside the cluster."""
@@ -150,5 +147,5 @@ def _resolve_timeout(scope: GraphScope, ingress: IngressConfig, provider: str) -
     if seconds is None:
         known = "timeout" in scope.reader.providers[provider].capabilities
         is_allowed = gateways.allows_default_timeout(ingress, find_traits(provider, scope.reader))
-        return f"{DEFAULT_TIMEOUT}s" if known and is_allowed else ""
+        return f"{standard_workload.DEFAULT_TIMEOUT}s" if known and is_allowed else ""
     return durations.format_seconds(max(seconds, 0))

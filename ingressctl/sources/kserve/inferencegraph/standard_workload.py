@@ -4,8 +4,10 @@ from __future__ import annotations
 
 from typing import Any
 
-from ingressctl.api.formats.mappings import omit_keys
-from ingressctl.api.refs import Raw
+from ingressctl.api.formats.mappings import get_mapping, omit_keys
+from ingressctl.api.refs import Raw, ref_of
+from ingressctl.api.switches import Switch
+from ingressctl.core.drift import workloads
 from ingressctl.core.kinds import DEPLOYMENT
 from ingressctl.core.routing import service_protocols
 from ingressctl.sources.kserve.common import configuration, template_metadata
@@ -14,6 +16,12 @@ from ingressctl.sources.kserve.inferencegraph import graph_checksum, router_pod
 from ingressctl.sources.kserve.inferencegraph.scope import GRAPH_LABEL, GraphScope
 
 PORT = 80
+DEFAULT_TIMEOUT = 60
+"""The router's default request timeout, in seconds."""
+
+_GRACE_PERIOD = "terminationGracePeriodSeconds"
+_DRAIN_SECONDS = 30
+"""The longest that a router accepts requests after SIGTERM. KServe's grace period ends there."""
 
 
 def get_app_label(scope: GraphScope) -> str:
@@ -63,7 +71,28 @@ def build_deployment(scope: GraphScope) -> Raw:
     fixed = scope.graph.annotations.get(CLASS_ANNOTATION) == "none"
     if fixed and scope.graph.spec.minReplicas is not None:
         spec["replicas"] = scope.graph.spec.minReplicas
-    return template_metadata.keep_stored({**skeleton, "spec": spec}, scope.graph.raw, scope.reader)
+    body = template_metadata.keep_stored({**skeleton, "spec": spec}, scope.graph.raw, scope.reader)
+    is_graceful = scope.reader.is_enabled(Switch.GRACEFUL_PROMOTION)
+    return _extend_grace_period(scope, body) if is_graceful and scope.writes_workloads else body
+
+
+def _extend_grace_period(scope: GraphScope, deployment: Raw) -> Raw:
+    """Let the last request that a router accepts finish, unless that alone replaces its pods."""
+    if stored := scope.reader.get(ref_of(deployment)):
+        running = get_mapping(stored, "spec", "template", "spec")
+        unchanged = _with_grace_period(deployment, running.get(_GRACE_PERIOD, _DRAIN_SECONDS))
+        if workloads.has_desired_template(stored, unchanged):
+            return unchanged
+    spec = scope.graph.spec
+    timeouts = (spec.timeout, spec.routerTimeouts.serverWrite if spec.routerTimeouts else None)
+    longest = max([DEFAULT_TIMEOUT, *filter(None, timeouts)])
+    return _with_grace_period(deployment, _DRAIN_SECONDS + longest)
+
+
+def _with_grace_period(deployment: Raw, seconds: int) -> Raw:
+    template = deployment["spec"]["template"]
+    template = {**template, "spec": {**template["spec"], _GRACE_PERIOD: seconds}}
+    return {**deployment, "spec": {**deployment["spec"], "template": template}}
 
 
 def _build_strategy(scope: GraphScope) -> dict[str, Any]:
@@ -83,7 +112,7 @@ def _build_pod_spec(scope: GraphScope) -> dict[str, Any]:
         **router_pod.build_pod_spec(scope, router),
         "dnsPolicy": "ClusterFirst",
         "restartPolicy": "Always",
-        "terminationGracePeriodSeconds": 30,
+        _GRACE_PERIOD: _DRAIN_SECONDS,
         "securityContext": {},
         "schedulerName": "default-scheduler",
     }

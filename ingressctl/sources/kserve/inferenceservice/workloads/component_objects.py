@@ -245,8 +245,7 @@ def _add_shutdown_defaults(scope: ServiceScope, work: Workload, body: Raw) -> Ra
         unchanged = grace_periods.keep_stored(body, stored)
         if grace_periods.is_running(port_changes.keep_name(unchanged, stored), stored):
             return unchanged
-    # A canary's requests have the timeout of the predictor's route.
-    timeout = dict(scope.service.components)[work.component].timeout
+    timeout = grace_periods.find_timeout(scope.service, work.component)
     can_sleep = scope.reader.settings.has_sleep_hooks
     return grace_periods.add_defaults(body, stored, timeout, can_sleep=can_sleep)
 

@@ -137,7 +137,7 @@ class ProcessFlags:
             min=1,
             help="Never hold a change that removes hosts from fewer services than this.",
         ),
-    ] = 5
+    ] = 1
     resync_seconds: Annotated[
         float,
         options.seconds_option(

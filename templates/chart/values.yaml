@@ -270,7 +270,7 @@ massChangeGuard:
   # -- Hold a change that removes hosts from more than this percentage of services.
   percent: 20
   # -- Never hold a change that removes hosts from fewer services than this.
-  minServices: 5
+  minServices: 1
 
 # -- Gateways to probe for a route's host before first reporting Ready. Use NAMESPACE/NAME for the
 # address in the Gateway's status, or NAMESPACE/NAME=HOST:PORT.
@@ -559,7 +559,7 @@ gateway:
     # -- Minimum seconds a terminating pod keeps serving, so that load balancers can remove it.
     delaySeconds: 10
     # -- Maximum seconds to wait for active requests after the delay.
-    timeoutSeconds: 300
+    timeoutSeconds: 600
   limits:
     # -- Buffer per request. Larger bodies are streamed and may not be retryable.
     bufferMiB: 1

@@ -21,6 +21,8 @@ from tests.apiserver.server import ApiServer
 
 pytestmark = pytest.mark.virtual_clock
 
+IN_BOTH_DOMAINS = ["iris-team-a.example.com", "iris-team-a.example.org"]
+
 ODD: dict[str, Any] = {
     "wrong type": {"predictor": {"containers": "none"}},
     "wrong type below": {"predictor": {"minReplicas": "many", "containers": [{"name": 7}]}},
@@ -122,8 +124,8 @@ async def test_invalid_configuration_keeps_the_last_valid_one(
         server.put(builders.service("lily"))
         await eventually("lily", lambda: hosts(server, "lily") == ["lily-team-a.example.com"])
         assert hosts(server, "iris") == ["iris-team-a.example.com"]
-        server.put(builders.config(ingressDomain="example.org"))
-        await eventually("mended", lambda: hosts(server, "iris") == ["iris-team-a.example.org"])
+        server.put(builders.config(additionalIngressDomains=["example.org"]))
+        await eventually("mended", lambda: hosts(server, "iris") == IN_BOTH_DOMAINS)
     logged = messages(caplog)
     assert logged.count("configuration rejected; keeping the last valid configuration") == 1
     assert logged.count("configuration deleted; keeping the last valid one") == 1
@@ -139,8 +141,8 @@ async def test_selecting_a_disabled_provider_is_reported_and_keeps_routes(
         server.put(builders.config(enableGatewayApi=False))
         await eventually("event", lambda: "ReconcileFailed" in reasons(server))
         assert hosts(server, "iris") == ["iris-team-a.example.com"]
-        server.put(builders.config(ingressDomain="example.org"))
-        await eventually("mended", lambda: hosts(server, "iris") == ["iris-team-a.example.org"])
+        server.put(builders.config(additionalIngressDomains=["example.org"]))
+        await eventually("mended", lambda: hosts(server, "iris") == IN_BOTH_DOMAINS)
     notes = [event["note"] for event in server.list_events()]
     assert any(
         "ingress is configured but not enabled (enabled: gateway_api)" in note for note in notes

@@ -50,7 +50,7 @@ async def test_a_restart_does_not_write_it_again(server: ApiServer, kubeconfig: 
         await comes(server)
     async with running_replica(kubeconfig):
         await wait_until_stable(lambda: server.work, for_seconds=1.0)
-    assert server.counts["patch", "configmaps"] == 1
+    assert server.counts["patch", "configmaps"] == 2  # the graph's, and the guard's baseline
 
 
 async def test_foreign_configmap_is_not_overwritten(server: ApiServer, kubeconfig: Path) -> None:
@@ -61,6 +61,6 @@ async def test_foreign_configmap_is_not_overwritten(server: ApiServer, kubeconfi
             "reported", lambda: "ObjectNotOwned" in get_failure_reasons(server, "pipe", GRAPH)
         )
         await wait_until_stable(lambda: len(server.written))
-        assert server.counts["patch", "configmaps"] == 0
+        assert server.counts["patch", "configmaps"] == 1  # the guard's baseline
         server.delete("ConfigMap", "pipe-graph")
         await comes(server)

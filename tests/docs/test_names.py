@@ -33,6 +33,7 @@ FOREIGN_FLAGS = {
     "--no-hooks",
     "--status-include-resources",
     "--predictor_host",
+    "--reset-then-reuse-values",
     "--reuse-values",
     "--show-managed-fields",
     "--validate",

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import logging
-from collections.abc import Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
 
 from ingressctl.api.formats.spelling import format_list
 from ingressctl.api.refs import Raw, Ref, annotations_of, ref_of
@@ -35,8 +35,12 @@ class GuardReporter:
         affected: Mapping[Ref, str],
         total: int,
         changed: Sequence[str],
+        *,
+        missing: Collection[str],
     ) -> None:
         """Report a hold. `affected` maps each service to one host that it would lose.
+
+        `missing` has the gateways that the change names and the controller cannot find.
 
         Log lines end with the command and have no keys, which the text format would append to it.
         """
@@ -47,7 +51,7 @@ class GuardReporter:
             self._message = (
                 "A configuration change, flag change or upgrade would remove served hosts from "
                 f"{len(affected)} of {total} services, for example {min(affected.values())}. "
-                f"{_format_changes(changed)}"
+                f"{_format_changes(changed)}{_format_missing(missing)}"
                 f"The hosts are still served. Revert the change, or approve it with: {command}"
             )
             LOG.error(self._message)
@@ -70,6 +74,11 @@ class GuardReporter:
             self._gauge.set(0)
             LOG.info(message)
             self._recorder.record(config, Event("Normal", "MassChangeReleased", message, _TOPIC))
+
+
+def _format_missing(names: Collection[str]) -> str:
+    listed = format_list(sorted(names), _MAX_LISTED_SETTINGS)
+    return f"The controller cannot find or may not read {listed}. " if names else ""
 
 
 def _format_changes(names: Sequence[str]) -> str:

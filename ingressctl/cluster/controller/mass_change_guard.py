@@ -10,11 +10,13 @@ from __future__ import annotations
 
 import asyncio
 import logging
+import math
 import time
 from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass, field
 from datetime import datetime
 
+from ingressctl.api.knative import ingresses
 from ingressctl.api.records import Record, replace
 from ingressctl.api.refs import Kind, Raw, Ref, annotations_of, version_of
 from ingressctl.cluster.background_task import BackgroundTask
@@ -25,6 +27,7 @@ from ingressctl.cluster.client.rest import TransportError
 from ingressctl.cluster.controller.baseline_store import BaselineStore
 from ingressctl.cluster.controller.guard_reporter import GuardReporter
 from ingressctl.core.provider import Provider
+from ingressctl.core.source import cluster_local
 from ingressctl.core.source.interface import Reconcile
 from ingressctl.extensions.serving.resources import ROUTE
 from ingressctl.reconcile import pipeline
@@ -48,12 +51,13 @@ RECOUNT_SECONDS = 2.0
 class GuardOptions(Record):
     """A change is held if it affects more than `percent` of services and at least `minimum`.
 
+    One that leads to a missing gateway is held at any percentage.
     `installation` is the key of the stored baseline; `scope` describes what is managed.
     """
 
     enabled: bool = True
     percent: int = 20
-    minimum: int = 5
+    minimum: int = 1
     installation: str = "default"
     scope: str = ""
 
@@ -65,10 +69,12 @@ class _Review:
     protector: Protector
     unseen: set[Ref]
     protected: dict[Ref, str] = field(default_factory=dict)
-    unmanaged: set[Ref] = field(default_factory=set)
+    uncounted: set[Ref] = field(default_factory=set)
+    """Unmanaged objects, and private ones without a host at stake. They would dilute the share."""
+    missing_gateways: set[str] = field(default_factory=set)
     needs_resync: bool = True
     is_held: bool = False
-    counted_at: float = 0.0
+    counted_at: float = -math.inf
 
 
 class MassChangeGuard(BackgroundTask):
@@ -108,7 +114,8 @@ class MassChangeGuard(BackgroundTask):
         self, obj: Raw, step: ReconcileResult, reconcile: Reconcile, now: datetime
     ) -> ReconcileResult:
         """Return `step`, or a step that keeps the hosts which an unaccepted change removes."""
-        if step.ref.group_kind not in (*self._sources, ROUTE.identity) and step.shared.is_empty:
+        guardable = (*self._sources, ROUTE.identity, ingresses.KIND)
+        if step.ref.group_kind not in guardable and step.shared.is_empty:
             return step
         self._refresh()
         review = self._review
@@ -121,7 +128,10 @@ class MassChangeGuard(BackgroundTask):
             protection = review.protector.protect_model_host(obj, step, reconcile, now)
         if protection is None:
             review.protected.pop(step.ref, None)
+            if cluster_local.is_marked_private(obj):
+                review.uncounted.add(step.ref)
             return step
+        review.missing_gateways |= protection.missing
         review.protected[step.ref] = min(protection.hosts, default="")
         lookups = dict.fromkeys((*step.lookups, *protection.step.lookups))
         return replace(protection.step, lookups=tuple(lookups))
@@ -144,7 +154,7 @@ class MassChangeGuard(BackgroundTask):
         if self._review is not None:
             self._review.unseen.discard(ref)
             self._review.protected.pop(ref, None)
-            self._review.unmanaged.add(ref)
+            self._review.uncounted.add(ref)
 
     def take_over(self) -> None:
         """Review again: as a follower, this replica may have decided from a stale cache."""
@@ -227,10 +237,12 @@ class MassChangeGuard(BackgroundTask):
         assert self._inputs is not None
         change_id = self._baseline.compute_change_id(self._inputs)
         affected = {self._find_service(ref): host for ref, host in review.protected.items() if host}
-        managed = (ref for ref in self._list_objects() if ref not in review.unmanaged)
-        total = len(set(map(self._find_service, managed)))
+        counted = (ref for ref in self._list_objects() if ref not in review.uncounted)
+        services = set(map(self._find_service, counted)) - review.uncounted
+        total = len(services.union(affected))
         count, options = len(affected), self._options
-        is_large = count >= options.minimum and count * 100 > options.percent * total
+        is_serious = bool(review.missing_gateways) or count * 100 > options.percent * total
+        is_large = count >= options.minimum and is_serious
         if not (affected and (is_large or review.is_held or self._baseline.held == change_id)):
             self._accept()
             return
@@ -239,7 +251,9 @@ class MassChangeGuard(BackgroundTask):
             self._unsaved = replace(self._baseline, held=change_id)
         accepted = (self._unsaved or self._baseline).inputs
         changed = accepted.list_changes(self._inputs) if accepted else []
-        self._reporter.report_held(self._config, change_id, affected, total, changed)
+        self._reporter.report_held(
+            self._config, change_id, affected, total, changed, missing=review.missing_gateways
+        )
 
     def _accept(self, approved_at: str = "") -> None:
         review, self._review = self._review, None
@@ -292,15 +306,24 @@ class MassChangeGuard(BackgroundTask):
 
     def _list_kinds(self) -> tuple[Kind, ...]:
         """Knative Serving also runs without KServe's ConfigMap, but approvals need it."""
-        guards_routes = self._cache.settings.replaces_serving and self._config
-        return (*self._sources, ROUTE.identity) if guards_routes else self._sources
+        settings, guarded = self._cache.settings, self._sources
+        if self._config and settings.replaces_serving:
+            guarded += (ROUTE.identity,)
+        if self._config and settings.ingress_classes:
+            guarded += (ingresses.KIND,)
+        return guarded
 
     def _list_objects(self) -> list[Ref]:
         index = self._cache.store.index
         return [ref for kind in self._list_kinds() for ref in index.list_refs(kind, None)]
 
     def _find_service(self, ref: Ref) -> Ref:
-        """Count a Route or Knative Service as the service or graph that owns it."""
+        """Count a KIngress, Route or Knative Service as the service or graph that owns it."""
+        if ref.group_kind == ingresses.KIND:
+            kingress = self._cache.store.get_serialized(ref)
+            return (
+                self._find_service(kingress.controller) if kingress and kingress.controller else ref
+            )
         stored = (
             None if ref.group_kind in pipeline.SOURCES else self._cache.store.get_serialized(ref)
         )

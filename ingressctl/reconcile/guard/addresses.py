@@ -1,4 +1,4 @@
-"""Find the public hosts that a reconcile takes from a gateway.
+"""Find the hosts that a reconcile takes from a gateway.
 
 DNS sends a client to one gateway, so the client loses a host there even if another gains it.
 """
@@ -32,21 +32,41 @@ class Address(NamedTuple):
     route_kind: Kind
     gateway: str
     host: str
+    is_public: bool
 
 
 def find_lost_hosts(
     obj: Raw, old: ReconcileResult, new: ReconcileResult, reader: Reader
 ) -> set[str]:
-    """Return the hosts that `new` takes from a gateway at which `old` keeps them.
-
-    `old` is the same reconcile under the accepted settings. What both remove is the user's edit.
-    """
+    """Return the public hosts that `new` takes from a gateway at which `old` keeps them."""
     if is_paused(obj):
         return set()
-    hosts = {address.host for address in _find_removed(new, reader) - _find_removed(old, reader)}
+    hosts = {address.host for address in find_lost(old, new, reader) if address.is_public}
     if _uses_built_in_gateway(old) and not _uses_built_in_gateway(new):
         hosts |= _list_public(route_record.read(obj) or ()) & _list_public(old.output.routes)
     return hosts
+
+
+def find_lost(old: ReconcileResult, new: ReconcileResult, reader: Reader) -> set[Address]:
+    """Return the served addresses that `new` removes and `old` keeps.
+
+    `old` is the same reconcile under the accepted settings. What both remove is the user's edit.
+    """
+    return _find_removed(new, reader) - _find_removed(old, reader)
+
+
+def list_desired(step: ReconcileResult, reader: Reader) -> set[Address]:
+    """Return the addresses of the route objects that a reconcile wants."""
+    desired = (*step.output.objects, *(item.body for item in step.outcome.shared.objects))
+    routes = (obj for obj in desired if sync_and_prune.is_routing(obj, step.served.kinds))
+    return {address for route in routes for address in _iter_addresses(route, reader)}
+
+
+def list_served_hosts(obj: Raw, reader: Reader) -> set[str]:
+    """Return the hosts that an object's stored routes may serve, at any gateway."""
+    stored = stored_routes.list_objects(owner_of(obj), reader)
+    hosts = {address.host for route in stored for address in _iter_served(route, reader)}
+    return hosts | {host.name for route in route_record.read(obj) or () for host in route.hosts()}
 
 
 def predict_lost_hosts(obj: Raw, before: Replay, after: Replay, reader: Reader) -> set[str]:
@@ -58,7 +78,7 @@ def predict_lost_hosts(obj: Raw, before: Replay, after: Replay, reader: Reader) 
         address.host
         for route in stored_routes.list_objects(owner_of(obj), reader)
         for address in _iter_served(route, reader)
-        if (address.route_kind, address.gateway) in old - new
+        if address.is_public and (address.route_kind, address.gateway) in old - new
     }
     return hosts | _list_public(route_record.read(obj) or ()) if _BUILT_IN in old - new else hosts
 
@@ -85,8 +105,7 @@ def _find_removed(step: ReconcileResult, reader: Reader) -> set[Address]:
         if sync_and_prune.is_routing(stored, step.served.kinds)
         for address in _iter_served(stored, reader)
     }
-    desired = (*step.output.objects, *(item.body for item in step.outcome.shared.objects))
-    return before.difference(*(_iter_addresses(route, reader) for route in desired))
+    return before - list_desired(step, reader)
 
 
 def _iter_served(stored: Raw, reader: Reader) -> Iterator[Address]:
@@ -98,13 +117,13 @@ def _iter_served(stored: Raw, reader: Reader) -> Iterator[Address]:
 def _iter_addresses(route: Raw, reader: Reader) -> Iterator[Address]:
     route_format, kind = get_format(route, reader.providers), kind_of(route)
     domain = reader.settings.cluster_domain
-    if not route_format.is_exposed(route, domain):
-        return
-    for host in naming.select_public(route_format.search_hosts(route), domain):
+    hosts = route_format.search_hosts(route)
+    public = naming.select_public(hosts, domain) if route_format.is_exposed(route, domain) else ()
+    for host in hosts:
         gateways = route_format.list_gateways(route, host) or {
             ingresses.resolve_class(route, reader)
         }
-        yield from (Address(kind, gateway, host) for gateway in gateways - {"mesh"})
+        yield from (Address(kind, gateway, host, host in public) for gateway in gateways - {"mesh"})
 
 
 def _may_be_served(route: Raw, gateway: str, reader: Reader) -> bool:

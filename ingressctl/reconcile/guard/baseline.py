@@ -20,6 +20,7 @@ from ingressctl.core.values import Value
 from ingressctl.reconcile.resources import cache_filter
 
 _KNATIVE_CONFIG_MAPS = ("config-domain", "config-network")
+_GATEWAY_CONFIG_MAPS = ("config-istio", "config-gateway", "config-contour")
 _DISABLE_KEYS = ("disableingresscreation", "disableistiovirtualhost")
 
 
@@ -32,6 +33,12 @@ class RoutingInputs(Value, frozen=True):
     compat: str
     ingress: str
     knative: dict[str, dict[str, str]]
+    gateways: dict[str, dict[str, str]] | None = None
+    """The ConfigMaps that name Knative's gateways. None in a baseline that did not record them."""
+
+    def complete(self, current: RoutingInputs) -> RoutingInputs:
+        """Return these inputs, with the current gateways if they have none recorded."""
+        return replace(self, gateways=current.gateways) if self.gateways is None else self
 
     def with_routing_enabled(self) -> RoutingInputs:
         """Return these inputs without KServe's `disable*` keys."""
@@ -39,21 +46,31 @@ class RoutingInputs(Value, frozen=True):
 
     def list_changes(self, target: RoutingInputs) -> list[str]:
         """Return the names of the settings that differ in `target`."""
-        old, new = self._flatten(), target._flatten()
+        old, new = self.complete(target)._flatten(), target._flatten()
         return [name for name in {**old, **new} if old.get(name) != new.get(name)]
 
     def has_same_local_gateway(self, target: RoutingInputs) -> bool:
-        """Return whether Knative's cluster-local hosts stay at their gateway."""
-        changed = " ".join(self.list_changes(target)).lower()
-        return not re.search(r"localgateway|config-network\[ingress[-.]class", changed)
+        """Return whether KServe's settings name the same local gateway in `target`."""
+        return not self._has_change(target, r"ingress\[\w*localgateway")
+
+    def has_same_ingress_class(self, target: RoutingInputs) -> bool:
+        """Return whether Knative has the same default ingress class in `target`."""
+        return not self._has_change(target, r"config-network\[ingress[-.]class")
+
+    def _has_change(self, target: RoutingInputs, pattern: str) -> bool:
+        return any(re.match(pattern, name.lower()) for name in self.list_changes(target))
 
     def list_domain_suffixes(self) -> tuple[str, ...]:
         """Return each domain that these inputs serve hosts in, with a leading dot."""
         domains = (*configmaps.find_domains(self.ingress), *self.knative.get("config-domain", ()))
         return tuple(f".{domain}" for domain in domains)
 
+    @property
+    def _knative_data(self) -> dict[str, dict[str, str]]:
+        return {**self.knative, **(self.gateways or {})}
+
     def _flatten(self) -> dict[str, object]:
-        sections = {"ingress": _parse_object(self.ingress) or {}, **self.knative}
+        sections = {"ingress": _parse_object(self.ingress) or {}, **self._knative_data}
         return {
             "ingressctl version": self.version,
             "scope flags": self.scope,
@@ -76,8 +93,9 @@ class RoutingInputs(Value, frozen=True):
         stored = snapshot.get(kserve) or {}
         data = {**(stored.get("data") or {}), "ingress": self.ingress}
         result: dict[Ref, Raw | None] = {kserve: {**stored, "data": data}}
+        recorded = self._knative_data
         for ref in knative:
-            result[ref] = {"data": self.knative[ref.name]} if ref.name in self.knative else None
+            result[ref] = {"data": recorded[ref.name]} if ref.name in recorded else None
         return result
 
 
@@ -101,22 +119,24 @@ class Baseline(Value, frozen=True):
 
 
 def list_config_maps(settings: Settings) -> tuple[Ref, ...]:
-    """Return the ConfigMaps that determine hosts, KServe's first."""
-    namespace = settings.knative_namespace
-    knative = (Ref("", "ConfigMap", namespace, name) for name in _KNATIVE_CONFIG_MAPS)
+    """Return the ConfigMaps that determine hosts and their gateways, KServe's first."""
+    names = (*_KNATIVE_CONFIG_MAPS, *_GATEWAY_CONFIG_MAPS)
+    knative = (Ref("", "ConfigMap", settings.knative_namespace, name) for name in names)
     return (cache_filter.get_config_map_ref(settings), *knative)
 
 
 def read_inputs(snapshot: Snapshot, settings: Settings, scope: str) -> RoutingInputs:
     """Return the inputs that apply now."""
     kserve, *knative = list_config_maps(settings)
+    stored = {ref.name: _read_data(obj) for ref in knative if (obj := snapshot.get(ref))}
     inputs = RoutingInputs(
         version=__version__,
         scope=scope,
         provider=settings.provider,
         compat=settings.compat.text,
         ingress=_normalize(_read_data(snapshot.get(kserve) or {}).get("ingress", "")),
-        knative={ref.name: _read_data(obj) for ref in knative if (obj := snapshot.get(ref))},
+        knative={name: stored[name] for name in _KNATIVE_CONFIG_MAPS if name in stored},
+        gateways={name: stored[name] for name in _GATEWAY_CONFIG_MAPS if name in stored},
     )
     return (
         inputs.with_routing_enabled() if settings.controller.overrides_disabled_routing else inputs

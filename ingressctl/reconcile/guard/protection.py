@@ -10,6 +10,7 @@ from collections.abc import Mapping
 from datetime import datetime
 from functools import cache, partial
 
+from ingressctl.api.knative import ingresses
 from ingressctl.api.kserve import route_labels
 from ingressctl.api.kserve.inferenceservices import STOP_ANNOTATION
 from ingressctl.api.records import replace
@@ -34,9 +35,10 @@ from ingressctl.core.source.interface import Reconcile
 from ingressctl.core.values import Value
 from ingressctl.extensions.second_hop import envoy_hop
 from ingressctl.extensions.serving.resources import ROUTE
-from ingressctl.reconcile import pipeline
+from ingressctl.reconcile import adoption, pipeline
 from ingressctl.reconcile.guard import (
     addresses,
+    gateways,
     hosts,
     provisional,
     provisional_rules,
@@ -55,6 +57,8 @@ class Protection(Value, frozen=True):
 
     step: ReconcileResult
     hosts: frozenset[str]
+    missing: frozenset[str] = frozenset()
+    """The gateways that the change would send these hosts to, and that cannot be found."""
 
 
 class Protector:
@@ -77,21 +81,34 @@ class Protector:
         self._has_baseline = accepted is not None
         self._is_upgrade = accepted is None or accepted.version != current.version
         # Without a baseline, routes that exist were written before routing was disabled.
-        previous = accepted or current.with_routing_enabled()
+        previous = (accepted or current.with_routing_enabled()).complete(current)
         predict = previous.knative != current.knative
         differs = replace(previous, version=current.version, scope=current.scope) != current
         self._before = Replay(cache, settings, previous, predict_urls=predict) if differs else None
         self._current = Replay(cache, settings, current, predict_urls=predict)
         self._after = self._current if predict else None
         self._known_domains = previous.list_domain_suffixes()
+        self._changes_knative_gateways = previous.gateways != current.gateways
+        self._added = gateways.list_added(self._before, self._current) if self._before else {}
+        self._dropped = gateways.list_added(self._current, self._before) if self._before else {}
+        self._keeps_class = previous.has_same_ingress_class(current)
         self._keeps_local_gateway = previous.has_same_local_gateway(current)
 
     def protect(
         self, obj: Raw, step: ReconcileResult, reconcile: Reconcile, now: datetime
     ) -> Protection | None:
         """Return what to do instead of `step`, or None if it removes no protected host."""
+        if adoption.is_restored(obj) and not obj.get("status"):
+            return None  # it has served nothing here, and its routes may have another's hosts
         if step.ref.group_kind == ROUTE.identity:
             return self._protect_knative_route(obj, step, reconcile, now)
+        if step.ref.group_kind == ingresses.KIND:
+            return self._protect_kingress(obj, step, reconcile, now)
+        return self._protect_service(obj, step, reconcile, now)
+
+    def _protect_service(
+        self, obj: Raw, step: ReconcileResult, reconcile: Reconcile, now: datetime
+    ) -> Protection | None:
         if not self._may_remove_hosts(step) or _is_shutting_down(obj):
             return None
         list_upcoming = cache(partial(recovery.list_upcoming_hosts, obj, self._current))
@@ -99,6 +116,8 @@ class Protector:
         old = self._replay(obj, reconcile, now)
         if step.is_withdrawn and (old is None or old.is_withdrawn):
             return None  # the hosts would be unprotected, and not because of the held change
+        if old and (protection := self._keep_gateways(obj, step, old)):
+            return protection
         evidence = _drop_unprotected(self._gather_evidence(obj, step, old), step)
         upcoming, final = self._predict(obj, step, reconcile, now)
         removed = self._reader.find_removed(evidence, final)
@@ -133,6 +152,32 @@ class Protector:
         outcome = replace(step.outcome, shared=old.outcome.shared)
         return Protection(replace(step, outcome=outcome, shared=old.shared), frozenset())
 
+    def _keep_gateways(
+        self, obj: Raw, step: ReconcileResult, old: ReconcileResult
+    ) -> Protection | None:
+        """Keep routes from a gateway that is missing, or that Knative's held hosts are not at."""
+        reader = Reader(self._cache, self._settings, providers=self._providers)
+        added = gateways.list_used(step, reader) - gateways.list_used(old, reader)
+        missing = added & gateways.select_missing(self._added, reader)
+        is_leaving = bool(added) and not self._keeps_local_gateway and self._uses_knative(obj)
+        is_repair = bool(gateways.select_missing(self._dropped, reader))
+        if not (missing or (is_leaving and self._holds_knative_gateways() and not is_repair)):
+            return None
+        return _keep(old, addresses.list_served_hosts(obj, reader), missing, reader)
+
+    def _protect_kingress(
+        self, obj: Raw, step: ReconcileResult, reconcile: Reconcile, now: datetime
+    ) -> Protection | None:
+        """Reconcile a KIngress under the accepted gateways if the new ones would lose a host."""
+        if self._before is None or not self._changes_knative_gateways:
+            return None
+        old = self._before.reconcile(obj, reconcile, self._providers, now)
+        reader = Reader(self._cache, self._settings, providers=self._providers)
+        if missing := gateways.select_missing(self._added, reader):
+            return _keep(old, addresses.list_served_hosts(obj, reader), missing, reader)
+        lost = {address.host for address in addresses.find_lost(old, step, reader)}
+        return _keep(old, lost, missing, reader)
+
     def _find_edited_hosts(
         self,
         obj: Raw,
@@ -159,8 +204,14 @@ class Protector:
 
         Holding them would fail the requests at the old address and at the new one.
         """
-        if self._keeps_local_gateway:
-            return False
+        is_unchanged = self._keeps_class and self._keeps_local_gateway
+        return not is_unchanged and self._uses_knative(obj)
+
+    def _holds_knative_gateways(self) -> bool:
+        """Return whether Knative's hosts can change their gateway only with an approval."""
+        return self._keeps_class and bool(self._settings.ingress_classes)
+
+    def _uses_knative(self, obj: Raw) -> bool:
         return any(kind_of(child) == KNATIVE_SERVICE for child in self._cache.owned(owner_of(obj)))
 
     def _restrict(self, obj: Raw, step: ReconcileResult) -> ReconcileResult:
@@ -322,6 +373,16 @@ class Protector:
         if both.output.failure or both.changes.blocked or not is_marked:
             return old
         return both
+
+
+def _keep(
+    old: ReconcileResult, names: set[str], missing: set[str], reader: Reader
+) -> Protection | None:
+    """Prefer `old` if that saves a host. The lookups end the hold if the gateway appears."""
+    if not names:
+        return None
+    step = replace(old, lookups=(*old.lookups, *reader.lookups))
+    return Protection(step, frozenset(names), frozenset(missing))
 
 
 def _list_desired_hosts(step: ReconcileResult) -> set[str]:

@@ -10,6 +10,7 @@ from typing import Any
 
 from ingressctl.api import admission
 from ingressctl.api.admission import Operation, schema
+from ingressctl.api.formats.merge_patch import apply_merge_patch
 from ingressctl.api.kserve import inferencegraphs
 from ingressctl.api.kserve.models.inferencegraphs import InferenceGraph
 from ingressctl.api.refs import Raw, Ref, owner_of, ref_of
@@ -21,7 +22,7 @@ from ingressctl.reconcile import pipeline
 from ingressctl.sources.kserve.inferencegraph import reconcile as graph
 from tests.cases import comparison
 from tests.cases.admission_stage import get_switch_predicate
-from tests.cases.case_loader import CaseRun
+from tests.cases.case_loader import DEFAULT_COMPAT, CaseRun
 from tests.cases.results import Result
 
 NOW = datetime(2026, 1, 1, tzinfo=UTC)
@@ -126,11 +127,21 @@ def router_configs(ran: engine.Simulation) -> Iterator[tuple[Ref, Any]]:
                     yield step.ref, json.loads(item["args"][1])
 
 
+def _extend_grace_period(obj: Raw, graph: Raw) -> Raw:
+    """Under `better`, a router also has the time to finish the last request that it accepts."""
+    if obj["kind"] != "Deployment":
+        return obj
+    pod = {"terminationGracePeriodSeconds": 30 + graph["spec"].get("timeout", 60)}
+    return apply_merge_patch(obj, {"spec": {"template": {"spec": pod}}})
+
+
 def evaluate(run: CaseRun, result: Result) -> list[str]:
     """Check the objects, status, Event and requeue request; return the failures."""
     failures: list[str] = []
     if "expected" in run.expect:
         expected = [_normalize(obj) for obj in comparison.parse_documents(run.expect["expected"])]
+        if run.compat.startswith(DEFAULT_COMPAT):
+            expected = [_extend_grace_period(obj, result.stored) for obj in expected]
         labeled = comparison.add_route_labels(run.compat, expected, result.snapshot)
         failures += comparison.compare_objects(result.objects or (), labeled)
     stored = (result.stored or {}).get("status") or {}

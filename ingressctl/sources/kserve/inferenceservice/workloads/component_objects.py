@@ -49,6 +49,7 @@ from ingressctl.sources.kserve.inferenceservice.workloads import (
     model_mounts,
     multi_node,
     port_changes,
+    request_durations,
     services,
     stream_timeouts,
 )
@@ -245,7 +246,7 @@ def _add_shutdown_defaults(scope: ServiceScope, work: Workload, body: Raw) -> Ra
         unchanged = grace_periods.keep_stored(body, stored)
         if grace_periods.is_running(port_changes.keep_name(unchanged, stored), stored):
             return unchanged
-    timeout = grace_periods.find_timeout(scope.service, work.component)
+    timeout = request_durations.find_longest(scope.service, work.component)
     can_sleep = scope.reader.settings.has_sleep_hooks
     return grace_periods.add_defaults(body, stored, timeout, can_sleep=can_sleep)
 

@@ -8,37 +8,18 @@ new values, with its next rollout.
 
 from __future__ import annotations
 
-from ingressctl.api import model_host
 from ingressctl.api.formats.mappings import get_mapping, list_items
-from ingressctl.api.kserve.inferenceservices import InferenceService
 from ingressctl.api.refs import Raw
 from ingressctl.core.drift import leftovers, managed_fields, workloads
 
 FIELD = "terminationGracePeriodSeconds"
 DEFAULT_TIMEOUT = 60
 """The route timeout of a component that sets none."""
-_LONG_TIMEOUT = model_host.START_TIMEOUT_SECONDS
-"""The time allowed for a request whose route sets no limit, as for a language model's stream."""
 KUBERNETES_DEFAULT = 30
 _DELAY_SECONDS = 5
 _DELAY = {"sleep": {"seconds": _DELAY_SECONDS}}
 _HOOK_SECONDS = 10
 """The time allowed for a preStop hook that does not say how long it takes."""
-
-
-def find_timeout(service: InferenceService, component: str) -> int:
-    """Return how long a request may run in a component's pods.
-
-    The predictor also works for the routes of the other components. Direct calls ignore a short
-    timeout, so the result is never below the default.
-    """
-    timeouts = [
-        spec.timeout
-        for name, spec in service.components
-        if spec.timeout is not None and component in (name, "predictor")
-    ]
-    is_unlimited = model_host.lists_models(service.raw) or any(value <= 0 for value in timeouts)
-    return max([_LONG_TIMEOUT if is_unlimited else DEFAULT_TIMEOUT, *timeouts])
 
 
 def add_defaults(desired: Raw, stored: Raw | None, timeout: int, *, can_sleep: bool) -> Raw:

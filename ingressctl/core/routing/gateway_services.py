@@ -34,7 +34,7 @@ def find(gateway: Ref, reader: Reader) -> GatewayService | None:
     }
     found = reader.list(SERVICE, gateway.namespace, {_STANDARD_LABEL: gateway.name})
     if found := found or reader.list(SERVICE, None, owned):
-        return GatewayService(ref_of(found[0]), all(map(_is_private, found)))
+        return GatewayService(ref_of(found[0]), all(map(is_private, found)))
     obj = reader.get(gateway)
     if obj is None or presence.is_complete(SERVICE, gateway.namespace, reader):
         return None
@@ -60,7 +60,8 @@ def _predict(gateway: Raw, reader: Reader) -> GatewayService | None:
     return GatewayService(ref, annotations_of(gateway).get(ISTIO_SERVICE_TYPE) == "ClusterIP")
 
 
-def _is_private(service: Raw) -> bool:
+def is_private(service: Raw) -> bool:
+    """Return whether only pods can reach a Service."""
     spec = get_mapping(service, "spec")
     return (spec.get("type") or "ClusterIP") == "ClusterIP" and not spec.get("externalIPs")
 

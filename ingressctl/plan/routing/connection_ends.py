@@ -13,13 +13,13 @@ from ingressctl.api.refs import Raw, Ref, controller_of, labels_of, ref_of
 from ingressctl.core.installed import find_traits
 from ingressctl.core.kinds import GATEWAY, SERVICE
 from ingressctl.core.routing.headless import is_headless
+from ingressctl.core.routing.network_policies import Pods, Port
 from ingressctl.core.snapshot import Reader
 from ingressctl.extensions.second_hop.envoy_hop import ENVOY
 from ingressctl.plan.checks import knative_services
 from ingressctl.plan.installation import controllers
 from ingressctl.plan.routing import cluster_dns, pod_templates
 from ingressctl.plan.routing.gateway_topology import MESH, GatewayTopology
-from ingressctl.plan.routing.network_policies import Pods, Port
 from ingressctl.providers.gateway_api import implementations
 from ingressctl.providers.gateway_api.envoy_gateway import behavior
 from ingressctl.providers.istio import gateways

@@ -9,6 +9,7 @@ from itertools import zip_longest
 from ingressctl.api.formats.mappings import get_mapping, list_items
 from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.core.kinds import POD
+from ingressctl.core.routing.network_policies import is_injected_label
 from ingressctl.core.snapshot import Reader
 from ingressctl.sources import registry
 
@@ -18,11 +19,6 @@ _WORKLOAD_KINDS = (
     ("leaderworkerset.x-k8s.io", "LeaderWorkerSet"),
     POD,
 )
-_INJECTED_KEYS = (
-    *("hash", "pod-name", "pod-index", "topology.kubernetes.io/"),
-    *("istio.io/", "gateway-name", "envoyproxy.io/"),
-)
-"""Parts of the label keys that controllers add to pods, so that no template has them."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -91,7 +87,7 @@ def get_selector(obj: Raw) -> Mapping[str, str]:
 
 def can_evaluate(selector: Mapping[str, str]) -> bool:
     """Return whether pod templates decide what the selector matches."""
-    return bool(selector) and not any(part in key for key in selector for part in _INJECTED_KEYS)
+    return bool(selector) and not any(map(is_injected_label, selector))
 
 
 def format_selector(selector: Mapping[str, str]) -> str:

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
-from typing import Literal
 
 import msgspec
 
@@ -11,17 +10,14 @@ from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.records import Record
 from ingressctl.api.refs import Raw, Ref, annotations_of, labels_of, ref_of
 from ingressctl.core.kinds import DESTINATION_RULE, PEER_AUTHENTICATION
+from ingressctl.core.routing import mesh_proxies
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.checks import get_age_key, get_spec
 from ingressctl.core.table import patterns
 from ingressctl.providers.istio import gateways
 from ingressctl.providers.istio.workloads import ROOT_NAMESPACE, Workload
 
-Mode = Literal["sidecar", "ambient", "outside", "unknown"]
-
-_INJECT = "sidecar.istio.io/inject"
-_REVISION = "istio.io/rev"
-_DATAPLANE = "istio.io/dataplane-mode"
+Mode = mesh_proxies.IstioMode
 
 
 class Pods(Record):
@@ -53,23 +49,11 @@ class Pods(Record):
 
 
 def get_mode(pods: Pods, reader: Reader) -> Mode:
-    """Apply Istio's default rules for sidecar injection, and then those for ambient mode."""
+    """Return how the pods take part in the mesh."""
     if pods.uses_host_network:
         return "outside"
-    namespace = reader.get(Ref("", "Namespace", "", pods.namespace))
-    labels = labels_of(namespace or {})
-    inject = pods.labels.get(_INJECT) or pods.annotations.get(_INJECT)
-    is_refused = inject == "false" or labels.get("istio-injection", "enabled") != "enabled"
-    if not is_refused and (
-        labels.get("istio-injection") == "enabled"
-        or pods.labels.get(_INJECT) == "true"
-        or _REVISION in labels
-        or _REVISION in pods.labels
-    ):
-        return "sidecar"
-    if pods.labels.get(_DATAPLANE, labels.get(_DATAPLANE)) == "ambient":
-        return "ambient"
-    return "outside" if namespace else "unknown"
+    namespace = mesh_proxies.get_namespace(pods.namespace, reader)
+    return mesh_proxies.get_istio_mode(namespace, pods.labels, pods.annotations)
 
 
 def find_strict_policy(pods: Pods, reader: Reader, port: int = 0) -> Ref | None:

@@ -15,6 +15,7 @@ from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, annotations_of, labels_of, ref_of
 from ingressctl.core.kinds import AUTHORIZATION_POLICY, GATEWAY
 from ingressctl.core.results.outcome import Finding
+from ingressctl.core.routing.network_policies import match_all, match_any
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.table import Request
 from ingressctl.finding_codes import codes
@@ -26,7 +27,6 @@ from ingressctl.plan.explain.checks.policy_rules import (
     has_target,
     match_policy,
 )
-from ingressctl.plan.routing.network_policies import match_all, match_any
 from ingressctl.providers.istio import gateways, mesh, workloads
 from ingressctl.providers.istio.workloads import ROOT_NAMESPACE, Workload
 

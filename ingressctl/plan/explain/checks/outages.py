@@ -10,12 +10,13 @@ from ingressctl.core.installed import find_traits
 from ingressctl.core.kinds import NETWORK_POLICY
 from ingressctl.core.model import Service
 from ingressctl.core.results.outcome import Finding
+from ingressctl.core.routing import network_policies
 from ingressctl.core.routing.headless import is_headless
 from ingressctl.core.snapshot import Reader
 from ingressctl.finding_codes import codes
 from ingressctl.plan.checks import knative_services
 from ingressctl.plan.explain.walker import Edge, Step
-from ingressctl.plan.routing import activator_path, connection_ends, network_policies, pod_templates
+from ingressctl.plan.routing import activator_path, connection_ends, pod_templates
 from ingressctl.plan.routing.gateway_topology import GatewayTopology
 from ingressctl.providers.gateway_api import implementations
 from ingressctl.providers.istio import mesh

@@ -12,9 +12,9 @@ import msgspec
 from ingressctl.api.records import Record
 from ingressctl.api.refs import Raw
 from ingressctl.core.kinds import AUTHORIZATION_POLICY
+from ingressctl.core.routing.network_policies import match_all, match_any
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.table import Request
-from ingressctl.plan.routing.network_policies import match_all, match_any
 
 HEADER_KEY = re.compile(r"request\.headers\[(?P<name>[^\]]+)\]")
 _CONDITION_FIELDS = {

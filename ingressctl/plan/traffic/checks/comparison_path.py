@@ -19,14 +19,14 @@ from ingressctl.api.refs import Ref
 from ingressctl.core import naming
 from ingressctl.core.kinds import KNATIVE_SERVICE, SERVICE
 from ingressctl.core.results.outcome import Finding
-from ingressctl.core.routing import headless
+from ingressctl.core.routing import headless, network_policies
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.checks import CheckContext
 from ingressctl.finding_codes import codes
 from ingressctl.plan.explain.checks import authorization, mesh_path, outages
 from ingressctl.plan.explain.checks.policy_rules import RequestAttributes
 from ingressctl.plan.installation import controllers
-from ingressctl.plan.routing import activator_path, connection_ends, network_policies
+from ingressctl.plan.routing import activator_path, connection_ends
 from ingressctl.plan.routing.connection_ends import Client
 from ingressctl.providers.istio import mesh
 from ingressctl.sources import registry

@@ -17,9 +17,12 @@ from ingressctl.api.records import Record
 from ingressctl.api.refs import Raw, Ref, labels_of, ref_of
 from ingressctl.core.kinds import NETWORK_POLICY
 from ingressctl.core.snapshot import Reader
-from ingressctl.plan.routing import pod_templates
 
 _NAME_LABEL = "kubernetes.io/metadata.name"
+_INJECTED_KEYS = (
+    *("hash", "pod-name", "pod-index", "topology.kubernetes.io/"),
+    *("istio.io/", "gateway-name", "envoyproxy.io/"),
+)
 
 
 class Pods(Record):
@@ -55,13 +58,18 @@ def evaluate(client: Pods, server: Pods, port: Port, reader: Reader) -> Verdict:
     return min(verdicts, key=lambda verdict: (False, None, True).index(verdict.is_admitted))
 
 
+def is_injected_label(key: str) -> bool:
+    """Return whether controllers add a label to pods, so that no pod template shows it."""
+    return any(part in key for part in _INJECTED_KEYS)
+
+
 def _evaluate_side(own: Pods, peer: Pods, port: Port, reader: Reader, direction: str) -> Verdict:
     """Pods that no policy selects are open. Otherwise any one rule of those policies admits."""
     selecting: dict[Ref, bool | None] = {}
     admissions = []
     for policy in reader.list(NETWORK_POLICY, own.namespace) if own.namespace else ():
         spec = get_mapping(policy, "spec")
-        selects = _has_direction(spec, direction) and _match_pods(spec.get("podSelector"), own)
+        selects = _has_direction(spec, direction) and match_pods(spec.get("podSelector"), own)
         if selects is not False:
             selecting[ref_of(policy)] = selects
             admits = match_any(
@@ -104,10 +112,11 @@ def _match_peer(peer: Raw, home: str, pods: Pods, reader: Reader) -> bool | None
         name = {_NAME_LABEL: pods.namespace} if pods.namespace else {}
         labels = {**pods.namespace_labels, **labels_of(stored or {}), **name}
         is_in_scope = _match(selector, labels, is_complete=stored is not None)
-    return match_all((is_in_scope, _match_pods(peer.get("podSelector"), pods)))
+    return match_all((is_in_scope, match_pods(peer.get("podSelector"), pods)))
 
 
-def _match_pods(selector: Any, pods: Pods) -> bool | None:
+def match_pods(selector: Any, pods: Pods) -> bool | None:
+    """Return whether a label selector matches the pods, or None if that is unknown."""
     return _match(selector, pods.labels, is_complete=pods.has_all_labels)
 
 
@@ -118,7 +127,7 @@ def _match(selector: Any, labels: Mapping[str, str], *, is_complete: bool) -> bo
         return None
     return match_all(
         term.matches(labels)
-        if term.key in labels or (is_complete and pod_templates.can_evaluate({term.key: ""}))
+        if term.key in labels or (is_complete and not is_injected_label(term.key))
         else None
         for term in terms
     )

@@ -23,8 +23,11 @@ INPUTS = Path(__file__).parent / "inputs"
 def wait(
     api: ThreadedApiServer, tmp_path: Path, *words: str, timeout: str = "30s"
 ) -> CommandResult:
+    """Wait for the condition alone, because the fixtures have no routes and no running pods."""
     config = api.kubeconfig(tmp_path / "config", namespace="a")
-    return run("wait", *words, "--kubeconfig", config, "--timeout", timeout)
+    return run(
+        "wait", "--for=condition=Ready", *words, "--kubeconfig", config, "--timeout", timeout
+    )
 
 
 def starting() -> list[dict[str, Any]]:

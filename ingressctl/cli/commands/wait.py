@@ -42,14 +42,15 @@ def command(
     *,
     target: name_completion.ObjectArgument,
     condition_text: Annotated[
-        str,
+        str | None,
         typer.Option(
             "--for",
             metavar="condition=TYPE[=STATUS]|rollout",
             autocompletion=options.complete_from("condition=Ready", "rollout"),
-            help="Condition to wait for, or rollout for a traffic change to complete.",
+            help="Condition to wait for, or rollout for a rollout plan to end "
+            "[default: Ready, with the current traffic split].",
         ),
-    ] = "condition=Ready",
+    ] = None,
     timeout: Annotated[
         str,
         typer.Option(
@@ -69,8 +70,10 @@ def command(
     ConfigMap, a name or host conflict, a model or revision that fails at startup, or an exceeded
     progress deadline. Files are checked only once.
 
-    --for rollout waits until the routes of an InferenceService or a Knative Service have the
-    desired weights and its rollout plan, if any, has succeeded. A rollback is a terminal failure.
+    An InferenceService or a Knative Service must also serve its latest spec with the desired
+    weights, and a rollback is a terminal failure. Under a rollout plan, those are the weights of
+    the current step; --for rollout waits until the plan has succeeded. --for condition=Ready
+    reads only that condition, which stays true while an older model serves.
 
     Exits with 0 when the condition is met, with 3 on a timeout or terminal failure, and with 2 if
     the object is not found or an input object is rejected.
@@ -83,7 +86,7 @@ def command(
     """
     with diagnostics.handle_errors(output_flags) as printer:
         targets.split(target)
-        condition = _parse_condition(condition_text)
+        condition = None if condition_text is None else _parse_condition(condition_text)
         seconds = cluster_reader.parse_duration(timeout, "--timeout") or 0.0
         context = command_context.build_whole(
             input_flags, reconcile_flags, provider_flags, base, printer, with_descendants=True
@@ -134,19 +137,20 @@ class _Waiter:
     def __init__(
         self,
         target: str,
-        condition: WaitCondition,
+        condition: WaitCondition | None,
         context: CommandContext,
         printer: Printer,
         namespace: str,
     ) -> None:
         self._target = target
-        self._condition = condition
+        self._is_default = condition is None
+        self._condition = condition or WaitCondition()
         self._context = context
         self._printer = printer
         self._namespace = namespace
         self._started_at = time.monotonic()
         self._reasons = ReasonLog(printer.info)
-        self._status = WaitStatus(False)
+        self._status = WaitStatus.pending(None)
         self._ref = Ref("", "", "", "")
         self._rollout: Progress | None = None
 
@@ -163,7 +167,10 @@ class _Waiter:
         failed = diagnostics.report_failures(state, context, self._printer)
         obj = targets.find_object(self._target, context, state.snapshot, namespace=self._namespace)
         self._ref = ref_of(obj)
-        if self._condition.is_rollout and self._ref.group_kind not in _ROLLOUT_KINDS:
+        splits_traffic = self._ref.group_kind in _ROLLOUT_KINDS
+        if self._is_default and splits_traffic:
+            self._condition = wait_conditions.CURRENT_SPLIT
+        if self._condition.traffic and not splits_traffic:
             raise CommandError.of(
                 f"{self._ref} has no rollout", "name an InferenceService or a Knative Service"
             )
@@ -187,9 +194,7 @@ class _Waiter:
         """Evaluate a new snapshot. Return whether the wait is done."""
         obj = snapshot.get(self._ref)
         if obj is None:
-            self._status = WaitStatus(
-                False, inspector.RootCause(self._ref, "", "it was deleted"), True
-            )
+            self._status = WaitStatus.failed(inspector.RootCause(self._ref, "", "it was deleted"))
         else:
             self._evaluate(obj, EffectiveState(snapshot, ()))
         return self.is_done
@@ -201,7 +206,7 @@ class _Waiter:
             owner = description.owners[-1].ref if description.owners else None
             raise _build_no_readiness_error(self._ref, owner)
         self._status = wait_conditions.evaluate(description, self._condition, context.settings)
-        if self._condition.is_rollout and description.rollout and description.rollout.model:
+        if self._condition.traffic and description.rollout and description.rollout.model:
             self._follow(description.rollout)
         if self._status.cause is not None:
             self._reasons.add(self._status.cause.text, time.monotonic() - self._started_at)
@@ -230,12 +235,12 @@ class _Waiter:
 
     def _describe_failure(self) -> str:
         expected = f"{self._condition.type}={self._condition.status}"
-        if self._condition.is_rollout:
+        if self._condition.traffic == "final":
             expected = "fully rolled out"
         elif self._condition.is_ready:
             expected = "ready"
         if self._status.is_terminal:
-            verb = "be" if self._condition.is_rollout else "become"
+            verb = "be" if self._condition.traffic == "final" else "become"
             return f"will not {verb} {expected}"
         if not self._context.on_cluster or self._context.overlay.inputs:
             return f"is not {expected}"

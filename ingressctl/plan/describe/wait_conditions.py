@@ -10,6 +10,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator
+from typing import Literal
 
 from ingressctl.api.kinds import KNATIVE_SERVICE
 from ingressctl.api.kserve import inferencegraphs, rollouts
@@ -114,8 +115,8 @@ class WaitCondition(Record):
 
     type: str = "Ready"
     status: str = "True"
-    is_rollout: bool = False
-    """Whether traffic must also have reached its final split."""
+    traffic: Literal["current", "final"] | None = None
+    """The split that must also be served: that of a plan's current step, or that of its last."""
 
     @property
     def is_ready(self) -> bool:
@@ -123,10 +124,14 @@ class WaitCondition(Record):
         return self.type.lower() == "ready" and self.status == "True"
 
 
+CURRENT_SPLIT = WaitCondition(traffic="current")
+"""The default for a kind that splits traffic."""
+
+
 def parse(text: str) -> WaitCondition:
     """Parse ``condition=TYPE[=STATUS]`` or ``rollout``. Raises WaitConditionError."""
     if text.strip() == "rollout":
-        return WaitCondition(is_rollout=True)
+        return WaitCondition(traffic="final")
     found = _FOR.fullmatch(text.strip())
     if found is None:
         raise WaitConditionError(f"{text!r} is not a valid condition")
@@ -140,31 +145,51 @@ class WaitStatus(Record):
     cause: RootCause | None = None
     is_terminal: bool = False
 
+    @staticmethod
+    def done() -> WaitStatus:
+        """Return the status of a condition that is met."""
+        return WaitStatus(met=True)
+
+    @staticmethod
+    def pending(cause: RootCause | None) -> WaitStatus:
+        """Return the status of a condition that may still be met."""
+        return WaitStatus(met=False, cause=cause)
+
+    @staticmethod
+    def failed(cause: RootCause) -> WaitStatus:
+        """Return the status of a condition that cannot be met until the user acts."""
+        return WaitStatus(met=False, cause=cause, is_terminal=True)
+
 
 def evaluate(description: Description, expected: WaitCondition, settings: Settings) -> WaitStatus:
     """Evaluate the wait condition against an object's description."""
-    if expected.is_rollout:
-        ignored = _find_ignored_setting(description, "spec.canary")
-        return ignored or _find_unused_plan(description) or _evaluate_rollout(description, settings)
+    if expected.traffic:
+        return (
+            _find_ignored_setting(description, "spec.canary")
+            or _find_unused_plan(description, expected)
+            or _evaluate_rollout(description, expected, settings)
+        )
     state = _read_condition(description, expected)
     if state.status == expected.status:
         for route in _list_open_routes(description) if expected.is_ready else ():
             text = f"{route} is still open to anonymous requests"
-            return WaitStatus(False, RootCause(description.ref, "", text))
+            return WaitStatus.pending(RootCause(description.ref, "", text))
         if expected.is_ready and (router := _find_unready_router(description, settings)):
             cause = owner_chain.find_root_cause(router) or router
-            return WaitStatus(False, _to_cause(cause), _is_terminal(router, description))
-        return WaitStatus(True)
+            if _is_terminal(router, description):
+                return WaitStatus.failed(_to_cause(cause))
+            return WaitStatus.pending(_to_cause(cause))
+        return WaitStatus.done()
     if not expected.is_ready:
         if ignored := _find_ignored_setting(description, format_annotation_path(STOP_ANNOTATION)):
             return ignored
         reason = f"{expected.type} is {state.status or '<unset>'}"
-        return WaitStatus(False, RootCause(description.ref, reason, state.text))
+        return WaitStatus.pending(RootCause(description.ref, reason, state.text))
     terminal = next(_find_terminal_causes(description, settings), None)
     if terminal is not None:
-        return WaitStatus(False, terminal, is_terminal=True)
-    return WaitStatus(
-        False, description.cause or RootCause(description.ref, "", "no Ready condition is reported")
+        return WaitStatus.failed(terminal)
+    return WaitStatus.pending(
+        description.cause or RootCause(description.ref, "", "no Ready condition is reported")
     )
 
 
@@ -174,12 +199,17 @@ def _find_ignored_setting(description: Description, path: str) -> WaitStatus | N
         is_gap = finding.code in (codes.RELEASE_LACKS_FEATURE, codes.RELEASE_LACKS_FIELD)
         if is_gap and finding.path == path:
             cause = RootCause.from_finding(finding, description.ref)
-            return WaitStatus(False, cause, is_terminal=True)
+            return WaitStatus.failed(cause)
     return None
 
 
-def _find_unused_plan(description: Description) -> WaitStatus | None:
+def _find_unused_plan(description: Description, expected: WaitCondition) -> WaitStatus | None:
     """Return the failure of a wait for a plan that cannot run, or that the model has bypassed."""
+    if expected.traffic == "current":  # only a blocked plan keeps the model from being served
+        for finding in description.findings:
+            if finding.code == codes.ROLLOUT_BLOCKED:
+                return WaitStatus.failed(RootCause.from_finding(finding, description.ref))
+        return None
     failures = [codes.ROLLOUT_PLAN_IGNORED, codes.ROLLOUT_BLOCKED]
     if description.rollout is None or description.rollout.shortcut == "Unchecked":
         failures.append(codes.MODEL_BYPASSES_PLAN)
@@ -188,7 +218,7 @@ def _find_unused_plan(description: Description) -> WaitStatus | None:
         lacks_controller = finding.code == codes.FEATURE_NEEDS_INGRESSCTL and is_about_plan
         if finding.code in failures or lacks_controller:
             cause = RootCause.from_finding(finding, description.ref)
-            return WaitStatus(False, cause, is_terminal=True)
+            return WaitStatus.failed(cause)
     return None
 
 
@@ -207,26 +237,32 @@ def _list_open_routes(description: Description) -> list[Ref]:
     return sorted(step.closing) if step and step.served.hop else []
 
 
-def _evaluate_rollout(description: Description, settings: Settings) -> WaitStatus:
+def _evaluate_rollout(
+    description: Description, expected: WaitCondition, settings: Settings
+) -> WaitStatus:
     """Leave the verdict on a canary to its plan, for as long as that can still reach one."""
     progress = description.rollout
     if progress is None:
-        return _evaluate_traffic(description, settings, None)
+        return _evaluate_traffic(description, expected, settings, None)
     plan = RootCause(description.ref, "", rollout_state.format_progress(progress))
     if progress.is_stable_down:
         plan = replace(plan, help=description.cause.help if description.cause else "")
-        return WaitStatus(False, plan, is_terminal=progress.phase == "RolledBack")
+        return (
+            WaitStatus.failed(plan) if progress.phase == "RolledBack" else WaitStatus.pending(plan)
+        )
     if progress.phase == "RolledBack":
-        return WaitStatus(False, plan, is_terminal=progress.stage == "RolledBack")
-    status = _evaluate_traffic(description, settings, plan)
+        return (
+            WaitStatus.failed(plan) if progress.stage == "RolledBack" else WaitStatus.pending(plan)
+        )
+    status = _evaluate_traffic(description, expected, settings, plan)
     if progress.phase != "Progressing" or status.cause is None:
         return status
     reason = status.cause.reason
     is_crash = reason in _CRASH_REASONS or reason.startswith("ExitCode")
     is_about_pods = is_crash or reason == "ProgressDeadlineExceeded"
     if progress.wait in _OUTSIDE_WAITS and (is_about_pods or not status.is_terminal):
-        return WaitStatus(False, plan)
-    return replace(status, is_terminal=False) if is_crash and _counts_crashes(progress) else status
+        return WaitStatus.pending(plan)
+    return WaitStatus.pending(status.cause) if is_crash and _counts_crashes(progress) else status
 
 
 def _counts_crashes(progress: rollouts.Progress) -> bool:
@@ -235,7 +271,7 @@ def _counts_crashes(progress: rollouts.Progress) -> bool:
 
 
 def _evaluate_traffic(
-    description: Description, settings: Settings, plan: RootCause | None
+    description: Description, expected: WaitCondition, settings: Settings, plan: RootCause | None
 ) -> WaitStatus:
     """Wait for readiness, the rollout plan, the variants and their weights."""
     ref, progress = description.ref, description.rollout
@@ -247,10 +283,10 @@ def _evaluate_traffic(
         return ready
     for error in description.step.errors if description.step else ():
         if error.where == "admission":  # the last valid spec is still being served
-            return WaitStatus(False, RootCause.from_error(error, ref), is_terminal=True)
+            return WaitStatus.failed(RootCause.from_error(error, ref))
     for workload in description.pending_workloads:
         text = f"the controller has not applied the latest change to {workload} yet"
-        return WaitStatus(False, RootCause(ref, "", text))
+        return WaitStatus.pending(RootCause(ref, "", text))
     if failed := _evaluate_update(description):
         return failed
     shares = [share for split in description.splits for share in split.shares]
@@ -258,26 +294,34 @@ def _evaluate_traffic(
     for share in shares:
         if share.desired and share.state.is_unready and not is_excused:
             cause = RootCause(ref, f"{share.variant} is not ready", share.state.text)
-            is_terminal = share.state.reason in TERMINAL_REASONS
+            if share.state.reason in TERMINAL_REASONS:
+                return WaitStatus.failed(cause)
             # The controller reads the pods, while a revision's conditions lag behind them.
-            is_explained = bool(progress and progress.kserve and progress.wait) and not is_terminal
-            return WaitStatus(False, plan if is_explained else cause, is_terminal)
-    if progress and progress.phase != "Succeeded":
-        return WaitStatus(False, plan)
+            is_explained = bool(progress and progress.kserve and progress.wait)
+            return WaitStatus.pending(plan if is_explained else cause)
+    if progress and not _has_reached(progress, expected):
+        return WaitStatus.pending(plan)
     pending = rollout_state.list_pending(description.node, shares, description.step)
     reason = next(pending, "") or next(idle_canaries.list_pending(description), "")
-    return WaitStatus(False, RootCause(ref, "", reason)) if reason else WaitStatus(True)
+    return WaitStatus.pending(RootCause(ref, "", reason)) if reason else WaitStatus.done()
+
+
+def _has_reached(progress: rollouts.Progress, expected: WaitCondition) -> bool:
+    """Return whether a plan has come as far as expected. The current split outlasts no pause."""
+    is_pausing = progress.stage == "Serving" and progress.serving_since is not None
+    is_served = is_pausing and not progress.wait and progress.share == progress.weight
+    return progress.phase == "Succeeded" or (expected.traffic == "current" and is_served)
 
 
 def _evaluate_update(description: Description) -> WaitStatus | None:
     """Return the failure of an update that Ready does not show, because old pods still serve."""
     if crash := next(_find_component_crashes(description), None):
-        return WaitStatus(False, crash, is_terminal=True)
+        return WaitStatus.failed(crash)
     causes = [*description.list_update_failures(), *description.list_canary_crashes()]
     for cause in causes:
         if cause.reason == "CrashLoopBackOff" or cause.reason in TERMINAL_REASONS:
-            return WaitStatus(False, cause, is_terminal=True)
-    return WaitStatus(False, causes[0]) if causes else None
+            return WaitStatus.failed(cause)
+    return WaitStatus.pending(causes[0]) if causes else None
 
 
 def is_unsupported(description: Description, expected: WaitCondition) -> bool:

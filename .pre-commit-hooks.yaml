@@ -4,7 +4,8 @@
   language: python
   # A conflict involves files that did not change, so the hook reads folders instead of file names.
   entry: ingressctl check --recursive --against none
-  args: [--filename, .]
+  # Without a baseline, an old problem looks new, and a warning would block every commit.
+  args: [--filename, ., --fail-on, error]
   pass_filenames: false
   # pre-commit passes no deleted files, so it would skip a commit that only deletes manifests.
   always_run: true

@@ -11,7 +11,7 @@ inputs:
       request or merge queue, and otherwise none.
     default: ""
   fail-on:
-    description: "The lowest level of finding that fails the step: info, warning or error."
+    description: "The lowest level of finding that fails the step: info, warning, harm or error."
     default: warning
   accept:
     description: >-

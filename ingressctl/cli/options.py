@@ -32,11 +32,16 @@ from ingressctl.cli.exit_status import CommandError
 if TYPE_CHECKING:
     from ingressctl.core.compat.differences import Compat
 
-Level = Literal["info", "warning", "error"]
+Threshold = Literal["info", "warning", "harm", "error"]
 PREFIX = "INGRESSCTL_"
 G = TypeVar("G")
 _GIVEN = "given"
 
+_FAIL_ON = typer.Option(
+    "--fail-on",
+    help="Exit with 1 on findings at or above this level. harm means errors, and the warnings "
+    "of a leak, an outage or a wrong model.",
+)
 OUTPUT_FORMAT = typer.Option("-o", "--output", help="Output format.")
 LogFormat = Annotated[Literal["json", "text"], typer.Option("--log-format", help="Log format.")]
 LogLevel = Annotated[
@@ -366,9 +371,7 @@ class ExitFlags:
 
     TITLE: ClassVar[str] = "Exit status"
 
-    fail_on: Annotated[
-        Level, typer.Option("--fail-on", help="Exit with 1 on findings at or above this level.")
-    ] = "error"
+    fail_on: Annotated[Threshold, _FAIL_ON] = "error"
     ignore: Annotated[
         list[str],
         typer.Option(
@@ -380,6 +383,13 @@ class ExitFlags:
     exit_zero: Annotated[bool, typer.Option("--exit-zero", help="Exit with 0 instead of 1.")] = (
         False
     )
+
+
+@dataclass(frozen=True, slots=True)
+class CheckExitFlags(ExitFlags):
+    """The exit flags of `check`, whose purpose is to stop a harmful change."""
+
+    fail_on: Annotated[Threshold, _FAIL_ON] = "harm"
 
 
 @dataclass(frozen=True, slots=True)

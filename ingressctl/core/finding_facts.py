@@ -12,8 +12,8 @@ from ingressctl.finding_codes import codes
 
 _T = TypeVar("_T")
 
-LossEffect = Literal["split", "rule"]
-"""What an unsupported feature takes with it: a backend's share of traffic, or a whole rule."""
+LossEffect = Literal["split", "rule", "timeout"]
+"""What an unsupported feature takes with it: a backend's share, a whole rule, or a timeout."""
 
 
 class Fact(Generic[_T]):

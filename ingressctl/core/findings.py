@@ -8,8 +8,10 @@ from string import Formatter
 import ingressctl.finding_codes.codes  # noqa: F401 - defines every code, and is never deferred
 from ingressctl.api.formats import manual_pages
 from ingressctl.api.limits import shorten
+from ingressctl.core import finding_facts
 from ingressctl.core.results.outcome import Finding, Level
 from ingressctl.finding_codes.definition import DEFINITIONS, FindingDefinition
+from ingressctl.finding_codes.harm import HARMLESS_WARNINGS
 
 TABLE: dict[str, FindingDefinition] = DEFINITIONS
 
@@ -47,6 +49,13 @@ def format_help(finding: Finding) -> str:
 def get_level(finding: Finding) -> Level:
     """Return "info", "warning" or "error"."""
     return "info" if finding.is_minor else get_definition(finding).level
+
+
+def is_harmful(finding: Finding) -> bool:
+    """Return whether the finding is an error, or warns of a leak, an outage or a wrong model."""
+    if finding_facts.LOSS_EFFECTS.read(finding) == ("timeout",):  # the gateway's own one applies
+        return False
+    return is_warning_or_error(finding) and finding.code not in HARMLESS_WARNINGS
 
 
 def is_warning_or_error(finding: Finding) -> bool:

@@ -7,7 +7,7 @@ works without the feature. If the user did not ask for it either, the pipeline d
 
 from __future__ import annotations
 
-from typing import Literal
+from typing import Literal, get_args
 
 from ingressctl.api.records import replace
 from ingressctl.core import emitting, installed
@@ -98,7 +98,7 @@ def lower(
         remedy = _SEE_CAPABILITIES
     findings = dict.fromkeys(
         emitting.loss(route, limits.provider, what, remedy)
-        .with_args(effects=(extent,) if extent in ("split", "rule") else (), capable=capable)
+        .with_args(effects=(extent,) if extent in get_args(LossEffect) else (), capable=capable)
         .with_args(is_default=extent == "default")
         .lower_if(extent in _MINOR)
         for route, lost in losses
@@ -223,7 +223,7 @@ def _lower_filters(rule: Rule, limits: Limits, lost: _Losses) -> Rule:
         kept = tuple(item for item in replaced if item != SetHeaders(()))
     timeout = rule.timeout
     if timeout and not limits.can("timeout"):
-        lost[f"the timeout {timeout}"] = "feature"
+        lost[f"the timeout {timeout}"] = "timeout"
         timeout = ""
     if (kept, timeout) == (rule.filters, rule.timeout):
         return rule

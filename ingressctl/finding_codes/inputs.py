@@ -450,6 +450,24 @@ Fix: Define the variable in `postBuild.substitute` or `substituteFrom`. To keep 
 write `$${HOME}`.
 """
 
+VERDICT_DEPENDS_ON_SETUP = define(
+    "IC1710",
+    "warning",
+    "verdict depends on the set-up",
+    "the set-up is not stated, and with --setup {setups} the check fails with {other}: {problem}",
+    "pass your cluster's --setup, or set controller.setup in .ingressctl.yaml",
+)
+"""Cause: Neither the flags, the project file nor the objects show whether KServe or ingressctl runs
+the services. `check` then tries each possible set-up, and one of them has a leak, an outage or a
+wrong model that the default one lacks.
+
+Example: A pull request labels a running Standard-mode service cluster-local. ingressctl would close
+its hosts, but KServe alone leaves them open.
+
+Fix: State the set-up with `--setup`, or once for the repository in `.ingressctl.yaml`. The check
+then reports only what applies to your cluster. docs/concepts.md describes the set-ups.
+"""
+
 DEPLOYED_PATH_MISSING = define(
     "IC1760",
     "warning",

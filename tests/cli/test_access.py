@@ -153,7 +153,7 @@ def test_keys_are_not_printed(tmp_path, command):
 def test_enable_auth_is_an_error_unless_the_service_is_protected(invoke, tmp_path):
     ignored = invoke(("check",), builders.service(annotations=ENABLE_AUTH))
     assert (ignored.code, "enable-auth has no effect" in ignored.out) == (1, True)
-    beside = run("check", "-f", tmp_path / "input.yaml", "--against", "none")
+    beside = run("check", "-f", tmp_path / "input.yaml", "--against=none", "--setup=beside")
     assert "IC8006" not in beside.out
     protected = invoke(("check",), builders.service(annotations=ENABLE_AUTH | KEYS))
     assert (protected.code, "IC8006" in protected.out) == (0, False)

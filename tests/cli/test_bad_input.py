@@ -95,7 +95,7 @@ def test_links_that_lead_back_are_not_followed(tmp_path: Path) -> None:
     folder.mkdir()
     write(folder / "m.yaml", GOOD.read_bytes())
     (folder / "loop").symlink_to(folder)
-    done = run("check", "-R", "-f", folder)
+    done = run("check", "-R", "-f", folder, "--setup=beside", "--provider=istio")
     assert (done.code, done.err.count("it leads to a parent directory")) == (0, 1)
 
 
@@ -487,7 +487,7 @@ def test_closed_standard_stream_does_not_change_the_exit_code(
 ) -> None:
     monkeypatch.setattr(sys, closed, None)
     with pytest.raises(SystemExit) as ended:
-        main.main(["check", "-f", str(GOOD), "--against", str(INPUTS / "base"), "-q"])
+        main.main(["check", f"-f{GOOD}", f"--against={INPUTS / 'base'}", "--setup=beside", "-q"])
     getattr(sys, closed).close()
     assert not ended.value.code
 

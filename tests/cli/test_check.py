@@ -55,7 +55,9 @@ def test_fixed_findings_are_listed(held: Path, tmp_path: Path) -> None:
 
 
 def test_a_retired_code_can_still_be_ignored() -> None:
-    assert run("check", "--against", "none", "-f", MODEL, "--ignore", "IC7217").code == 0
+    assert (
+        run("check", "--against=none", "-f", MODEL, "--ignore=IC7217", "--fail-on=error").code == 0
+    )
 
 
 def test_a_finding_can_be_ignored_by_code_object_or_annotation(tmp_path: Path) -> None:

@@ -114,7 +114,7 @@ def test_examples_have_no_warnings(path):
     done = run(*args, "--provider", "envoy", "--set", model_host)
     assert done.code == 0, done.out
     needs_gateway = path.stem in NEED_A_GATEWAY
-    assert run(*args).code == int(needs_gateway)
+    assert run(*args, "--setup", "routes").code == int(needs_gateway)
 
 
 @pytest.mark.parametrize("is_ignored", [False, True])

@@ -58,7 +58,8 @@ def test_preview_without_changes_honors_fail_on(held: Path, form: str) -> None:
 @pytest.mark.parametrize("form", ["text", "json"])
 def test_check_honors_fail_on(form: str) -> None:
     words = ("check", "-f", MODEL, "--against", "none", "-o", form, *LOSSY)
-    assert run(*words).code == 0
+    assert run(*words).code == 1, "the canary gets no traffic"
+    assert run(*words, "--fail-on", "error").code == 0
     assert run(*words, "--fail-on", "warning").code == 1
     assert run(*words, "--fail-on", "warning", "--exit-zero").code == 0
 

@@ -36,7 +36,7 @@ def invoke(objects, *args):
 def list_problems(*objects):
     return [
         line
-        for line in invoke(objects, "check").splitlines()
+        for line in invoke(objects, "check", "--setup=routes").splitlines()
         if line.startswith(("warning", "error"))
     ]
 

@@ -18,6 +18,8 @@ ONLY_CHECK = {
     *("IC7402", "IC7403", "IC8010"),
     # They need the routes or the trace of every URL. `explain` reports them on a request's path.
     *("IC3601", "IC7170"),
+    # It is about the verdict of `check`.
+    codes.VERDICT_DEPENDS_ON_SETUP,
     # It is the effect of another finding, or of a status.
     codes.SERVICE_NOT_READY,
 }

@@ -7,6 +7,7 @@ import re
 
 from ingressctl.cli import finding_help
 from ingressctl.core import findings
+from ingressctl.finding_codes.harm import HARMLESS_WARNINGS
 from tools.docs import code_links
 
 SECTIONS = {
@@ -41,7 +42,8 @@ def format_reference() -> str:
             definition = findings.TABLE[code]
             # The heading is the code alone, so that links survive a change of the title.
             blocks.append(f"### {code}")
-            blocks.append(f"**{_capitalize(definition.title)}** (`{definition.level}`)")
+            harmless = ", harmless" if code in HARMLESS_WARNINGS else ""
+            blocks.append(f"**{_capitalize(definition.title)}** (`{definition.level}`{harmless})")
             for heading, text in texts[code].sections.items():
                 blocks.append(f"*{heading}:* " + _PAGE.sub(r"[\g<0>](../\1)", text))
     return code_links.add_links("\n\n".join(blocks) + "\n", code_links.REFERENCE)

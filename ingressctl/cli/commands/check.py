@@ -18,7 +18,14 @@ import typer
 from ingressctl.api.records import replace
 from ingressctl.cli import diagnostics, options, unchecked
 from ingressctl.cli.exit_status import CommandError
-from ingressctl.cli.gate import acceptance, gate_findings, project_flags, results, scope
+from ingressctl.cli.gate import (
+    acceptance,
+    gate_findings,
+    project_flags,
+    results,
+    scope,
+    setup_guess,
+)
 from ingressctl.cli.gate.project_flags import Flags
 from ingressctl.cli.inputs import command_context, installation_reader, pruning, request_maps
 from ingressctl.cli.inputs.command_context import CommandContext
@@ -65,22 +72,23 @@ def command(
     reconcile_flags: options.SimulationFlags,
     provider_flags: options.ProviderFlags,
     base: options.BaselineFlags,
-    exit_flags: options.ExitFlags,
+    exit_flags: options.CheckExitFlags,
     output_flags: options.OutputFlags,
 ) -> None:
     """Find problems in files, directories or a cluster.
 
     With -f and a cluster or directory to compare with, findings are grouped as introduced, fixed
-    or unchanged, and only introduced ones fail the command. URLs that stop answering or become
-    public are introduced warnings, and so are changes that may affect a model but cannot be
-    evaluated. Suppress findings with --ignore or the ingressctl.dev/ignore annotation. Unused
-    suppressions are reported.
+    or unchanged, and only introduced ones fail the command. By default it fails for errors and
+    for harm: a leak, an outage, a wrong model, or a change to a model that cannot be evaluated.
+    If the set-up is unknown, harm in any possible one counts. Accept an intended change with the
+    printed token, or suppress findings with --ignore or the ingressctl.dev/ignore annotation.
 
     With -R, each environment of the repository is checked, unless the baseline is a cluster. In a
     repository with an .ingressctl.yaml, no flags are needed to compare with the default branch.
 
     On a cluster, the installation is checked too: CRDs, gateways, webhooks, and the controller's
-    availability and permissions. Without files, -n leaves out the models of other namespaces.
+    availability and permissions. Without files, only errors fail by default, and -n leaves out
+    the models of other namespaces.
 
     Exits with 1 if a finding, including an admission rejection, reaches the --fail-on level, and
     with 2 if the input is missing or unreadable.
@@ -94,7 +102,7 @@ def command(
     with diagnostics.handle_errors(output_flags) as printer:
         with printer.defer_notices(), printer.count_unrelated_notices(show_all=show_all):
             given = Flags(input_flags, reconcile_flags, provider_flags, base, exit_flags, prune)
-            flags = project_flags.apply(given, printer)
+            flags = _pass_old_warnings(project_flags.apply(given, printer))
             tokens = acceptance.parse_tokens(accept or ())
             # Only a simulation yields the old findings, which JSON always lists.
             may_skip = not (show_all or output_format == "json")
@@ -105,12 +113,19 @@ def command(
             )
             reports, token = results.accept(checked, tokens, flags, printer)
             results.print_reports(reports, token, flags, output_format, printer, show_all=show_all)
-        if output_format != "json" and (results.has_file_baseline(flags) or reports[1:]):
+        if output_format != "json" and (results.has_file_baseline(flags) or reports[1:] or token):
             results.print_verdict(
                 reports, token, flags, printer, is_on_github=output_format == "github"
             )
         introduced = [item for report in reports for item in report.comparison.introduced]
         diagnostics.exit_command(failed=False, findings=introduced, exit_flags=flags.exit)
+
+
+def _pass_old_warnings(flags: Flags) -> Flags:
+    """Without a change, every finding is an old problem, so only errors fail by default."""
+    if flags.has_change or "fail_on" in flags.reconcile.given:
+        return flags
+    return replace(flags, exit=replace(flags.exit, fail_on="error"))
 
 
 def _check_each(
@@ -135,21 +150,46 @@ def _check_each(
         may_skip=may_skip,
     )
     for loaded in contexts:
-        context = loaded
-        require_permission(context)
-        if flags.input.has_files:
-            namespace = flags.input.namespace
-            context = pruning.handle_missing(context, namespace, printer, prune=flags.prune)
-        comparison = _check(context, flags.base, flags.exit)
-        comparison = gate_findings.adjust(comparison, context, flags.standing)
-        if not _should_compare(context):
-            kept = _narrow(comparison.introduced, context, flags.input, printer, show_all=show_all)
-            comparison = replace(comparison, introduced=kept)
+        require_permission(loaded)
+        context, comparison = _check_change(loaded, flags, printer, show_all=show_all)
+        if flags.has_change and flags.exit.fail_on != "error":
+            comparison = _add_other_setups(comparison, context, flags, show_all=show_all)
         if is_brief:
             comparison = results.fold_assumptions(comparison, printer)
         found = results.list_acceptable(comparison, flags)
-        facts = list(acceptance.describe_change(context, found)) if found else []
+        has_token = found and results.offers_token(found, flags)
+        facts = list(acceptance.describe_change(context, found)) if has_token else []
         yield Report(context.environment, comparison, _should_compare(context)), facts
+
+
+def _check_change(
+    context: CommandContext, flags: Flags, printer: console.Printer, *, show_all: bool
+) -> tuple[CommandContext, Comparison]:
+    """Return the context with its deletions, and the findings that concern the author."""
+    if flags.input.has_files:
+        context = pruning.handle_missing(context, flags.input.namespace, printer, prune=flags.prune)
+    comparison = _check(context, flags.base, flags.exit)
+    comparison = gate_findings.adjust(comparison, context, flags.standing)
+    if not _should_compare(context):
+        kept = _narrow(comparison.introduced, context, flags.input, printer, show_all=show_all)
+        comparison = replace(comparison, introduced=kept)
+    return context, comparison
+
+
+def _add_other_setups(
+    comparison: Comparison, context: CommandContext, flags: Flags, *, show_all: bool
+) -> Comparison:
+    """Add a finding for the harm that the change does in each other set-up that is possible."""
+
+    def list_introduced(other: CommandContext) -> tuple[Finding, ...]:
+        _, found = _check_change(other, flags, console.SilentPrinter(), show_all=show_all)
+        return found.introduced
+
+    guesses = tuple(setup_guess.iter_findings(context, comparison.introduced, list_introduced))
+    if not guesses:
+        return comparison
+    kept = diagnostics.prepare_findings(guesses, context, flags.exit)
+    return replace(comparison, introduced=(*comparison.introduced, *kept))
 
 
 def _narrow(

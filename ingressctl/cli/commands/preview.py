@@ -322,7 +322,10 @@ def _is_about_defaults(finding: Finding, context: CommandContext, printer: conso
 
 
 def _omit_repetitions(
-    findings: tuple[Finding, ...], result: Preview, traffic: TrafficReport, threshold: options.Level
+    findings: tuple[Finding, ...],
+    result: Preview,
+    traffic: TrafficReport,
+    threshold: options.Threshold,
 ) -> Iterator[Finding]:
     """Leave out what the route diff shows, notes on unchanged objects, and switches' names."""
     changed = result.changed | {change.owner for change in traffic.changes}

@@ -31,22 +31,18 @@ _TRAILER_LINE = re.compile(rf"^[ \t]*{TRAILER}:[ \t]*({_TOKEN.pattern})\s*$", re
 
 def describe_change(context: CommandContext, findings: Sequence[Finding]) -> Iterator[str]:
     """Yield the facts about one environment that its findings stand for."""
-    if context.base_files is None:
-        return
+    base_files = context.base_files or LoadedManifests()
     yield from (repr((context.environment, item.code, item.refs, item.path)) for item in findings)
     # The objects that differ, if a finding names them or the checks read them.
     named = {ref for finding in findings for ref in finding.refs}
     before, after = (
-        _describe_objects(files, context.namespace, named)
-        for files in (context.base_files, context.files)
+        _describe_objects(files, context.namespace, named) for files in (base_files, context.files)
     )
     for ref in before.keys() | after.keys():
         if before.get(ref) != after.get(ref):
             yield repr((context.environment, ref, before.get(ref), after.get(ref)))
     # The charts and templates that a finding names.
-    changes = unrendered.find_changes(
-        context.base_files.unrendered, context.files.unrendered, prunes=True
-    )
+    changes = unrendered.find_changes(base_files.unrendered, context.files.unrendered, prunes=True)
     for versions in changes:
         if unrendered.get_ref(versions[0]) in named:
             contents = ({name: part.data for name, part in item.parts.items()} for item in versions)

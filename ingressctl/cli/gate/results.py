@@ -11,6 +11,7 @@ from ingressctl.cli.gate.project_flags import Flags
 from ingressctl.cli.inputs import git_base
 from ingressctl.cli.output import check_format, console, setup_line
 from ingressctl.cli.output.check_format import Report
+from ingressctl.core import findings as table
 from ingressctl.core.results.outcome import Finding
 from ingressctl.plan.checks import finding_report
 from ingressctl.plan.checks.finding_report import Comparison
@@ -20,8 +21,15 @@ OutputFormat = Literal["text", "json", "github"]
 
 def list_acceptable(comparison: Comparison, flags: Flags) -> list[Finding]:
     """Return the introduced findings that a token stands for."""
-    level: options.Level = "info" if flags.exit.fail_on == "info" else "warning"
+    level: options.Threshold = "info" if flags.exit.fail_on == "info" else "warning"
     return [item for item in comparison.introduced if finding_report.has_level((item,), level)]
+
+
+def offers_token(acceptable: list[Finding], flags: Flags) -> bool:
+    """Return whether the change can be accepted. Outside a review, only harmful warnings can."""
+    warnings = (item for item in acceptable if table.get_level(item) == "warning")
+    is_stopped = flags.exit.fail_on == "harm" and any(map(table.is_harmful, warnings))
+    return has_file_baseline(flags) or (flags.has_change and is_stopped)
 
 
 def fold_assumptions(comparison: Comparison, printer: console.Printer) -> Comparison:

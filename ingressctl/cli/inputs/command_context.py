@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import copy
 import os
-from collections.abc import Generator, Iterable, Mapping
+from collections.abc import Callable, Generator, Iterable, Mapping
 from contextlib import closing
 from dataclasses import dataclass, field
 from datetime import UTC, datetime
@@ -47,7 +47,7 @@ from ingressctl.cli.inputs.cluster_reader import BaseSnapshot
 from ingressctl.cli.inputs.controller_setup import Layer, ResolvedSetup
 from ingressctl.cli.inputs.loaded_manifests import LoadedManifests
 from ingressctl.cli.inputs.project_file import Project
-from ingressctl.cli.output.console import Printer
+from ingressctl.cli.output.console import Printer, SilentPrinter
 from ingressctl.cluster.client.kubeconfig.paths import list_search_paths
 from ingressctl.core.kinds import CONFIG_MAP, DEPLOYMENT, HTTP_ROUTE, KNATIVE_INGRESS, Resource
 from ingressctl.core.provider import Provider
@@ -103,6 +103,8 @@ class CommandContext(Record):
     base_origins: Mapping[Ref, Origin] = msgspec.field(default_factory=dict)
     prunes: bool = False
     changed_files: ChangedFiles = msgspec.field(default_factory=lambda: ChangedFiles((), ()))
+    other_setups: Mapping[str, Callable[[], CommandContext]] = msgspec.field(default_factory=dict)
+    """If the set-up is a guess, a function for each possible one that builds its context."""
 
     def read(self, snapshot: Snapshot) -> Reader:
         """Return a reader of a snapshot, with the command's settings and providers."""
@@ -209,6 +211,17 @@ def build_each(
     )
     if names[1:]:
         printer.skip_repeated_notices()
+
+    def finish(loader: _Loader, flags: Layer) -> CommandContext:
+        loader.resolve_setup(flags, from_project)
+        loader.adopt_installation(reconciles_base=reconciles_base)
+        return loader.build_context(whole=whole, compares=compares)
+
+    def finish_as(unresolved: _Loader, candidate: str) -> CommandContext:
+        loader = copy.copy(unresolved)
+        loader.printer = SilentPrinter()
+        return finish(loader, replace(from_flags, values={**from_flags.values, "setup": candidate}))
+
     try:
         for name in names:
             loader = _Loader(input_flags, base, printer, setup, setup.settings)
@@ -217,12 +230,18 @@ def build_each(
             )
             parts = loader.split_by_release(use_all=use_all)
             for part in parts:
-                part.resolve_setup(from_flags, from_project)
-                part.adopt_installation(reconciles_base=reconciles_base)
+                unresolved = copy.copy(part)
+                context = finish(part, from_flags)
                 label = part.release.name if part.release else name
                 is_one_of_several = len(names) * len(parts) > 1
-                context = part.build_context(whole=whole, compares=compares)
-                context = replace(context, environment=label if is_one_of_several else "")
+                context = replace(
+                    context,
+                    environment=label if is_one_of_several else "",
+                    other_setups={
+                        candidate: partial(finish_as, unresolved, candidate)
+                        for candidate in part.setup.candidates
+                    },
+                )
                 if compares and is_offline and not base.against:
                     printer.setup_line.assume(_NO_BASELINE)
                 _report_context(context, part.setup, printer)

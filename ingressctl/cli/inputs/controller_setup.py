@@ -81,6 +81,8 @@ class ResolvedSetup(Record):
     sources: tuple[str, ...]
     """The layers that decided, in order of precedence."""
     release: FoundRelease = kserve_release.ASSUMED
+    candidates: tuple[str, ...] = ()
+    """If no layer says who runs the services, the values of --setup that the cluster may have."""
 
     @property
     def role(self) -> str:
@@ -174,7 +176,18 @@ def resolve(
     settings = replace(settings, kserve_release=release.version)
     ordered = dict.fromkeys((*(layer.source for layer in layers), kserve_installer))
     names = tuple(source for source in ordered if source in deciding)
-    return ResolvedSetup(reconcile, provider, settings, providers, names, release)
+    candidates = _list_candidates(values)
+    return ResolvedSetup(reconcile, provider, settings, providers, names, release, candidates)
+
+
+def _list_candidates(values: Mapping[str, Any]) -> tuple[str, ...]:
+    if not values.keys().isdisjoint(("setup", "beside", "write")):
+        return ()
+    if values.get("knative_serving"):
+        return ("ingressctl",)
+    if not _INGRESSCTL_FLAGS.isdisjoint(values):
+        return ("beside", "ingressctl")
+    return ("kserve", "beside", "ingressctl")
 
 
 def _imply_kserve(values: Mapping[str, Any]) -> Mapping[str, Any]:

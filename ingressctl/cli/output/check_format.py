@@ -7,9 +7,10 @@ from typing import Any
 
 from ingressctl.api.formats import terminal_text
 from ingressctl.api.records import Record
+from ingressctl.cli.options import Threshold
 from ingressctl.cli.output import console, verdict
 from ingressctl.core import findings as table
-from ingressctl.core.results.outcome import Finding, Level
+from ingressctl.core.results.outcome import Finding
 from ingressctl.plan.checks import finding_report
 from ingressctl.plan.checks.finding_report import Comparison
 
@@ -18,6 +19,12 @@ _TITLES = {
     "accepted": "accepted for this change",
     "fixed": "fixed by the files",
     "unchanged": "already present",
+}
+_FAILURES = {
+    "info": "findings",
+    "warning": "warnings or errors",
+    "harm": "errors or harm",
+    "error": "errors",
 }
 _COMMANDS = {"error": "error", "warning": "warning", "info": "notice"}
 _DATA_ESCAPES = str.maketrans({"%": "%25", "\r": "%0D", "\n": "%0A"})
@@ -71,7 +78,9 @@ def format_report(report: Report, paint: console.Colorizer, *, lists_old: bool) 
     yield counts + ("; some changes are not checked" if is_partial else "")
 
 
-def format_verdict(reports: Sequence[Report], threshold: Level, paint: console.Colorizer) -> str:
+def format_verdict(
+    reports: Sequence[Report], threshold: Threshold, paint: console.Colorizer
+) -> str:
     """Return one line that says whether the check passes in all environments."""
     failing = [
         item for item in reports if finding_report.has_level(item.comparison.introduced, threshold)
@@ -80,10 +89,11 @@ def format_verdict(reports: Sequence[Report], threshold: Level, paint: console.C
         found = tuple(finding for item in failing for finding in item.comparison.introduced)
         names = ", ".join(item.environment for item in failing if item.environment)
         where = f" in {names} ({len(failing)} of {len(reports)} environments)" if names else ""
-        return f"{paint('red', 'Failed:')} {_format_totals(found)}{where}"
+        harmful = sorted({item.code for item in found if table.is_harmful(item)})
+        cause = f"; caused by {', '.join(harmful)}" if threshold == "harm" else ""
+        return f"{paint('red', 'Failed:')} {_format_totals(found)}{where}{cause}"
     is_compared = any(item.has_baseline for item in reports) or not reports
-    levels = {"info": "findings", "warning": "warnings or errors", "error": "errors"}
-    text = f"no {'new ' if is_compared else ''}{levels[threshold]}"
+    text = f"no {'new ' if is_compared else ''}{_FAILURES[threshold]}"
     if reports[1:]:
         text += f" in {len(reports)} environments"
     accepted = finding_report.group_findings(item for report in reports for item in report.accepted)
@@ -92,9 +102,11 @@ def format_verdict(reports: Sequence[Report], threshold: Level, paint: console.C
     return f"{paint('green', 'Passed:')} {text}"
 
 
-def format_annotations(reports: Iterable[Report], threshold: Level, baseline: str) -> Iterator[str]:
+def format_annotations(
+    reports: Iterable[Report], threshold: Threshold, baseline: str
+) -> Iterator[str]:
     """Yield a workflow command for each new finding. `baseline` precedes a deleted file's name."""
-    lowest: Level = "info" if threshold == "info" else "warning"
+    lowest: Threshold = "info" if threshold == "info" else "warning"
     environments: dict[Finding, list[str]] = {}
     for report in reports:
         for finding in report.comparison.introduced:

@@ -16,12 +16,12 @@ from ingressctl.api.formats import field_paths, manual_pages, terminal_text
 from ingressctl.api.formats.spelling import format_list
 from ingressctl.api.records import Record
 from ingressctl.cli.exit_status import Problem
-from ingressctl.cli.options import OutputFlags
+from ingressctl.cli.options import OutputFlags, Threshold
 from ingressctl.cli.output import finding_groups, layout
 from ingressctl.cli.output.setup_line import SetupLine, drop_assumptions
 from ingressctl.core import findings as table
 from ingressctl.core.compat import differences
-from ingressctl.core.results.outcome import Finding, Level
+from ingressctl.core.results.outcome import Finding
 from ingressctl.plan.checks import finding_report
 from ingressctl.plan.manifests import yaml_writer
 
@@ -250,7 +250,7 @@ class Printer:
             self.warn(f"  help: {manual_pages.cite(problem.remedy)}")
 
     def print_findings(
-        self, findings: Iterable[Finding], *, threshold: Level, is_condensed: bool = False
+        self, findings: Iterable[Finding], *, threshold: Threshold, is_condensed: bool = False
     ) -> None:
         """Print findings to stderr. -q hides informational ones below `threshold`.
 
@@ -269,6 +269,16 @@ class Printer:
             lines = format_findings(visible, self.paint_stderr)
         sys.stdout.flush()  # the two streams may share a pipe
         sys.stderr.writelines(f"{sanitize(line)}\n" for line in lines)
+
+
+class SilentPrinter(Printer):
+    """Prints no diagnostics, for work that repeats what the command has already reported."""
+
+    def __init__(self) -> None:
+        super().__init__(OutputFlags(quiet=True))
+
+    def warn(self, text: str) -> None:
+        """Drop the line."""
 
 
 def _format_message(text: str) -> str:

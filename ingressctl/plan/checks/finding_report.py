@@ -7,7 +7,7 @@ unused suppression is itself reported, so that obsolete ones get removed.
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Literal
 
 from ingressctl.api.annotations import keys
 from ingressctl.api.records import Record, replace
@@ -160,8 +160,10 @@ def _is_about_config_map(finding: Finding) -> bool:
     return any(ref.kind == "ConfigMap" for ref in finding.refs)
 
 
-def has_level(findings: Iterable[Finding], level: Level) -> bool:
-    """Return whether any finding is at least as severe as `level`."""
+def has_level(findings: Iterable[Finding], level: Level | Literal["harm"]) -> bool:
+    """Return whether any finding reaches the level. Harm lies between warning and error."""
+    if level == "harm":
+        return any(map(table.is_harmful, findings))
     threshold = LEVELS.index(level)
     return any(LEVELS.index(table.get_level(finding)) >= threshold for finding in findings)
 

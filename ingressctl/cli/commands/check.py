@@ -3,8 +3,7 @@
 For each environment, `_check` compares the findings before the change (`_check_base`) with those
 after it (`_check_overlay`), and adds the findings about lost or opened URLs (`_check_traffic`).
 Both sides use `_run_checks`. The *base* is what ``--against`` names, and the *overlay* is the base
-with the input files applied. Every call passes ``whole=True``, so that the objects which the
-files do not touch are simulated and checked too.
+with the input files applied. The objects that the files do not touch are simulated and checked too.
 """
 
 from __future__ import annotations
@@ -234,13 +233,8 @@ def _check(
     installed = _read_installation(context, base)
     before = (*context.base_findings, *_check_base(context, installed))
     if _should_compare(context):
-        preview = builder.build_preview(
-            context.overlay,
-            context.settings,
-            now=context.now,
-            providers=context.providers,
-            switches="never",
-            whole=True,
+        preview = builder.compare_all_objects(
+            context.overlay, context.settings, now=context.now, providers=context.providers
         )
         after = _check_overlay(context, installed, preview)
         after += _check_traffic(context, preview, exit_flags)
@@ -294,7 +288,7 @@ def _predict(overlaid: Overlay, context: CommandContext) -> prediction.Predictio
 def _check_overlay(
     context: CommandContext,
     installed: Installation | None,
-    predicted: prediction.Prediction | builder.Preview,
+    predicted: prediction.Prediction | builder.ObjectChanges,
 ) -> tuple[Finding, ...]:
     """Return the findings once the inputs are applied. Admission sees the inputs undefaulted."""
     settings, raw, simulation = context.settings, context.overlay.snapshot, predicted.simulation
@@ -309,7 +303,7 @@ def _check_overlay(
 
 
 def _check_traffic(
-    context: CommandContext, preview: builder.Preview, exit_flags: options.ExitFlags
+    context: CommandContext, preview: builder.ObjectChanges, exit_flags: options.ExitFlags
 ) -> tuple[Finding, ...]:
     """Return the findings for lost and newly public URLs, and for what is not checked."""
     settings, now, providers = context.settings, context.now, context.providers

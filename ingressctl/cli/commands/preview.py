@@ -4,11 +4,11 @@ from __future__ import annotations
 
 import sys
 from collections.abc import Iterable, Iterator
-from typing import Annotated, Literal
+from typing import Annotated
 
 import typer
 
-from ingressctl.api.records import Record, replace
+from ingressctl.api.records import Record
 from ingressctl.cli import diagnostics, options, unchecked
 from ingressctl.cli.gate import project_flags
 from ingressctl.cli.gate.project_flags import Flags
@@ -16,34 +16,21 @@ from ingressctl.cli.inputs import command_context, pruning, server_dry_run
 from ingressctl.cli.inputs.command_context import CommandContext
 from ingressctl.cli.output import (
     console,
-    layout,
-    markdown,
-    preview_format,
     setup_line,
-    traffic_format,
-    verdict,
 )
-from ingressctl.cli.output.finding_groups import merge_losses
 from ingressctl.cli.output.progress import Progress
-from ingressctl.core.findings import is_warning_or_error
+from ingressctl.cli.preview_renderers import RENDERERS, OutputFormat, Renderer, View
 from ingressctl.core.results.outcome import Finding
 from ingressctl.finding_codes import codes
 from ingressctl.plan.checks import finding_report, mode_settings, runner
 from ingressctl.plan.coverage import duplicates
 from ingressctl.plan.describe import cluster_state
-from ingressctl.plan.preview import builder, redaction, standing_findings
+from ingressctl.plan.preview import builder, standing_findings
 from ingressctl.plan.preview.builder import Preview
+from ingressctl.plan.preview.switch_trials import Switches
 from ingressctl.plan.traffic import report
 from ingressctl.plan.traffic.checks import harms, url_traces
 from ingressctl.plan.traffic.report import TrafficReport
-
-OutputFormat = Literal[
-    "diff", "human", "summary", "yaml", "json", "github", "traffic", "traffic-json", "html"
-]
-_REPEATABLE = ("diff", "human", "summary", "github", "traffic")
-"""The formats that can show several environments one after another."""
-_ROUTE_DIFFS = ("diff", "human")
-"""The formats that start with the diff of routes."""
 
 LISTED_SHARED_FLAGS = ("--filename", "--against", "--setup", "--provider")
 
@@ -102,10 +89,10 @@ def command(
     and -o html draws them on a route map. Files are optional with --set, and in a repository with
     an .ingressctl.yaml.
     """
-    output_format = output_format or ("human" if sys.stdout.isatty() else "diff")
+    renderer = RENDERERS[output_format or ("human" if sys.stdout.isatty() else "diff")]
     with diagnostics.handle_errors(output_flags) as printer:
-        printer.wraps_setup = output_format == "human"
-        printer.is_brief = output_format in _ROUTE_DIFFS and not show_all
+        printer.wraps_setup = renderer.is_wrapped
+        printer.is_brief = renderer.is_brief and not show_all
         given = Flags(input_flags, reconcile_flags, provider_flags, base, exit_flags, prune)
         flags = project_flags.apply(given, printer)
         printer.folds_assumptions = printer.is_brief and flags.exit.fail_on != "info"
@@ -113,45 +100,30 @@ def command(
             printer.count_unrelated_notices(show_all=show_all),
             Progress("Reading manifests", quiet=printer.quiet),
         ):
-            contexts = list(_load(flags, printer, use_all=output_format in _REPEATABLE))
+            contexts = list(_load(flags, printer, use_all=renderer.shows_environments))
         if asks_server and contexts and contexts[0].on_cluster:
             contexts = [server_dry_run.add_verdicts(item, flags.base, printer) for item in contexts]
-        run = _Run(output_format, flags.exit, printer, show_all)
+        run = _Run(renderer, flags.exit, printer, show_all)
         raise typer.Exit(max(map(run.preview, contexts)))
 
 
 class _Run(Record):
     """The flags that decide what a preview shows and how it exits."""
 
-    output_format: OutputFormat
+    renderer: Renderer
     exit_flags: options.ExitFlags
     printer: console.Printer
     show_all: bool
 
     def preview(self, context: CommandContext) -> int:
         """Print the preview of one environment, and return its exit code."""
-        output_format, printer = self.output_format, self.printer
+        printer, renderer = self.printer, self.renderer
         result, traffic = self._simulate(context)
-        if context.environment and output_format == "github":
-            heading = f"## Environment {markdown.format_code(context.environment)}"
-            printer.print_lines(("", heading, ""))
-        elif context.environment:
-            printer.print_lines([f"Environment {context.environment}"])
+        if context.environment:
+            printer.print_lines(renderer.format_heading(context.environment))
         findings = printer.fold_assumptions(self._collect_findings(context, result, traffic))
-        is_human = output_format == "human"
-        if output_format in _ROUTE_DIFFS:
-            self._print_for_reading(result, traffic, findings)
-        threshold = self.exit_flags.fail_on
-        is_brief = is_human and not self.show_all
-        shown = _omit_repetitions(findings, result, traffic, threshold) if is_brief else findings
-        printer.print_findings(merge_losses(shown), threshold=threshold, is_condensed=is_human)
-        diagnostics.report_errors(result.errors, findings, context, printer)
-        if output_format in _ROUTE_DIFFS:
-            counted = console.merge_as_printed(merge_losses(findings), is_condensed=is_human)
-            printer.print_lines([preview_format.format_totals(result, counted)])
-        elif not (result.has_failed and output_format in ("yaml", "json")):
-            # Partial output would be unsafe to apply.
-            self._print(result, traffic, findings, context.prune_notice)
+        view = View(context, result, traffic, findings, self.exit_flags.fail_on, self.show_all)
+        renderer.render(view, printer)
         return diagnostics.compute_exit_code(
             failed=result.has_failed,
             has_changes=result.has_changes,
@@ -177,7 +149,7 @@ class _Run(Record):
                 context.settings,
                 now=context.now,
                 providers=context.providers,
-                with_all_routes=self.output_format == "html",
+                with_all_routes=self.renderer.shows_all_routes,
             )
             result = standing_findings.drop_unrelated(
                 result,
@@ -188,8 +160,8 @@ class _Run(Record):
             )
         return result, traffic
 
-    def _choose_switches(self) -> builder.Switches:
-        if self.output_format not in ("diff", "human", "summary", "github"):
+    def _choose_switches(self) -> Switches:
+        if not self.renderer.shows_switches:
             return "never"
         return "always" if self.show_all else "takeover"
 
@@ -233,60 +205,6 @@ class _Run(Record):
             context.overlay, context.files.documents, before, context.namespace, result.changed
         )
 
-    def _print_for_reading(
-        self, result: Preview, traffic: TrafficReport, findings: tuple[Finding, ...]
-    ) -> None:
-        """Print the route diff, and then the diffs of the objects or what else a reader needs."""
-        printer, everything = self.printer, self.show_all
-        width, paint = layout.get_width(sys.stdout), printer.paint
-        if result.has_changes or verdict.has_unchecked_changes(findings):
-            headline = verdict.format_headline(result, traffic, findings)
-            printer.print_lines(line for text in headline for line in layout.wrap(text, width))
-        printer.print_lines(
-            preview_format.format_human(result, paint, traffic, width=width, everything=everything)
-        )
-        if self.output_format == "diff":
-            if result.sections:
-                printer.print_lines(("", *preview_format.format_diff(result, paint)))
-            printer.print_lines(preview_format.format_sample_requests(result))
-            return
-        details = preview_format.format_differences(result)
-        printer.print_lines(line for text in details for line in layout.wrap(text, width, "    "))
-        if any(item.own and item.own.action == "created" for item in result.sections):
-            # They stay unwrapped, for copying.
-            printer.print_lines(preview_format.format_sample_requests(result))
-
-    def _print(
-        self, result: Preview, traffic: TrafficReport, findings: tuple[Finding, ...], notice: str
-    ) -> None:
-        """Print the formats that follow the findings."""
-        printer, everything = self.printer, self.show_all
-        totals = preview_format.format_totals(result, console.merge_as_printed(findings))
-        match self.output_format:
-            case "yaml" | "json":
-                objects = [redaction.redact(obj, everything=everything) for obj in result.desired]
-                printer.print_objects(objects, self.output_format)
-                printer.info(totals)
-            case "github":
-                printer.print_lines(preview_format.format_github(result, findings, traffic, notice))
-            case "traffic":
-                printer.print_lines(verdict.format_headline(result, traffic, findings))
-                printer.print_lines(
-                    traffic_format.format_report(traffic, printer.paint, everything=everything)
-                )
-                printer.print_lines([totals])
-            case "traffic-json":
-                printer.print_json(traffic_format.to_json(traffic, findings))
-            case "html":
-                from ingressctl.cli.output.route_map import content, page
-
-                data = content.build(
-                    traffic.after, tags=result.tags, findings=findings, traffic=traffic
-                )
-                printer.print_raw(page.render(data))
-            case _:
-                printer.print_lines((*preview_format.format_summary(result, printer.paint), totals))
-
 
 def _load(flags: Flags, printer: console.Printer, *, use_all: bool) -> Iterator[CommandContext]:
     """Load the change. --set alone is a change, but --prune needs files to compare with."""
@@ -319,21 +237,3 @@ def _is_about_defaults(finding: Finding, context: CommandContext, printer: conso
         case codes.INGRESS_GENERATED_FOR_ISTIO:
             return setup_line.is_assumption(finding) and not printer.folds_assumptions
     return False
-
-
-def _omit_repetitions(
-    findings: tuple[Finding, ...],
-    result: Preview,
-    traffic: TrafficReport,
-    threshold: options.Threshold,
-) -> Iterator[Finding]:
-    """Leave out what the route diff shows, notes on unchanged objects, and switches' names."""
-    changed = result.changed | {change.owner for change in traffic.changes}
-    shifted = {change.owner for change in traffic.changes if change.kind in ("weight", "backend")}
-    for finding in findings:
-        is_shown = finding.code == codes.KNATIVE_SPLIT_CHANGES and finding.refs[0] in shifted
-        is_aside = not is_warning_or_error(finding) and changed.isdisjoint(finding.refs)
-        if not (is_shown or (changed and is_aside)) or finding_report.has_level(
-            (finding,), threshold
-        ):
-            yield replace(finding, difference="")

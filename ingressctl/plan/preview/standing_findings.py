@@ -17,7 +17,7 @@ from ingressctl.plan.checks import finding_report, runner
 from ingressctl.plan.checks.finding_report import Comparison
 from ingressctl.plan.manifests import ownership
 from ingressctl.plan.manifests.overlay import Overlay
-from ingressctl.plan.preview.builder import Preview
+from ingressctl.plan.preview.builder import ObjectChanges, Preview
 from ingressctl.plan.simulate import prediction
 from ingressctl.reconcile.admission import admission_review
 
@@ -28,7 +28,9 @@ _BLOCKING_CODES = admission_review.REJECTION_CODES | {
 }
 
 
-def introduce_blocking(comparison: Comparison, written: Overlay, preview: Preview) -> Comparison:
+def introduce_blocking(
+    comparison: Comparison, written: Overlay, preview: ObjectChanges
+) -> Comparison:
     """Count an unchanged finding as introduced if its object is edited, and it blocks the edit."""
     rejected = {finding.refs[0] for finding in preview.rejections}
     edited = {section.ref for section in preview.sections if section.own}

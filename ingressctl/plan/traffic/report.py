@@ -16,7 +16,7 @@ from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.core.status import conditions
 from ingressctl.plan.manifests import overlay
-from ingressctl.plan.preview.builder import Preview
+from ingressctl.plan.preview.builder import ObjectChanges
 from ingressctl.plan.routing import proxy_routes
 from ingressctl.plan.simulate.engine import Simulation
 from ingressctl.plan.traffic import (
@@ -69,7 +69,7 @@ class ChangeGroup(Record):
 
 
 def build_report(
-    preview: Preview,
+    preview: ObjectChanges,
     settings: Settings,
     *,
     now: datetime,
@@ -133,7 +133,7 @@ def build_report(
 
 
 def _iter_certain(
-    changes: Iterable[TrafficChange], preview: Preview, after: RoutingState
+    changes: Iterable[TrafficChange], preview: ObjectChanges, after: RoutingState
 ) -> Iterator[TrafficChange]:
     """Yield the changes that will really happen, each with the workloads that it waits for."""
     # A failed reconcile emits nothing, but the controller keeps the owner's routes.

@@ -19,7 +19,7 @@ from ingressctl.core.source.checks import get_spec
 from ingressctl.core.status.route_status import is_kserve_kind
 from ingressctl.core.table import Table
 from ingressctl.plan.manifests import overlay
-from ingressctl.plan.preview.builder import Preview
+from ingressctl.plan.preview.builder import ObjectChanges
 from ingressctl.plan.routing import host_tables, predicted_routes
 from ingressctl.plan.simulate import engine, knative_webhook
 from ingressctl.plan.simulate.engine import Simulation
@@ -40,7 +40,7 @@ def read_state(
     return RoutingState((*proxy_tables, *host_tables.read_all(reader)), reader)
 
 
-def simulate_base(preview: Preview, reader: Reader, now: datetime) -> Simulation:
+def simulate_base(preview: ObjectChanges, reader: Reader, now: datetime) -> Simulation:
     """Return the state before the change. Stored routes are taken as they are.
 
     Only the owners that the change affects are reconciled. The others share the preview's result.
@@ -82,7 +82,7 @@ def simulate_base(preview: Preview, reader: Reader, now: datetime) -> Simulation
     return replace(result, snapshot=base.overlay(missing), steps=(*result.steps, *shared.values()))
 
 
-def _iter_missing_configuration(preview: Preview) -> Iterator[Raw]:
+def _iter_missing_configuration(preview: ObjectChanges) -> Iterator[Raw]:
     """Yield the inputs that the routes of a directory base were generated with."""
     for ref, obj in preview.overlay.borrowed.items():
         if ref.kind.endswith(("ConfigMap", "ServingRuntime")):
@@ -103,7 +103,7 @@ def _reconcile(
     )
 
 
-def restore_unreconciled(preview: Preview) -> Simulation:
+def restore_unreconciled(preview: ObjectChanges) -> Simulation:
     """Return the preview's result with the workloads of the owners that it did not reconcile."""
     after = preview.simulation
     reconciled = {step.ref for step in after.steps if not step.errors}
@@ -156,7 +156,7 @@ def apply_knative_changes(before: Simulation, after: Simulation, settings: Setti
     return replace(after, snapshot=after.snapshot.overlay(updated))
 
 
-def list_followed(preview: Preview, after: Simulation, settings: Settings) -> frozenset[Ref]:
+def list_followed(preview: ObjectChanges, after: Simulation, settings: Settings) -> frozenset[Ref]:
     """Return the KIngresses that show their traffic after the change.
 
     The others would be rewritten, which only the prediction from their Services shows.

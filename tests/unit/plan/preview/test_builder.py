@@ -20,7 +20,7 @@ from ingressctl.core.snapshot import Snapshot
 from ingressctl.plan.manifests import loader, overlay
 from ingressctl.plan.manifests.loader import Document
 from ingressctl.plan.preview import builder, diff
-from ingressctl.plan.simulate import config_overrides, directory_base, engine
+from ingressctl.plan.simulate import config_overrides, directory_base, engine, workload_completion
 from ingressctl.reconcile import pipeline
 from tests import tiers, worlds
 from tests.unit.sources.kserve.inferencegraph import builders
@@ -194,10 +194,8 @@ def test_switches_cost_simulations_only_when_they_are_shown(
 ) -> None:
     (model,) = read("model.yaml")
     scaled = edited(model, predictor={**model.obj["spec"]["predictor"], "maxReplicas": 7})
-    world, runs, run = with_retired_host(manager), [], builder.workload_completion.run
-    monkeypatch.setattr(
-        builder.workload_completion, "run", lambda *a, **k: runs.append(1) or run(*a, **k)
-    )
+    world, runs, run = with_retired_host(manager), [], workload_completion.run
+    monkeypatch.setattr(workload_completion, "run", lambda *a, **k: runs.append(1) or run(*a, **k))
     seen = show(world, [scaled if is_edited else model], switches=switches)
     assert seen.count_by_switch() == expected
     assert len(runs) <= (16 if expected else 1)

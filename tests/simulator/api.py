@@ -67,6 +67,18 @@ class Api(Storage):
         if "status" in manifest:
             self.set_status(manifest, manifest["status"], manager)
 
+    def load(self, objects):
+        """Add the objects of another cluster as they are, and go on from its time."""
+        for ref in map(ref_of, objects):
+            self.remove(ref)
+        self.restore([*self.everything(), *objects])
+        newest = max(int(obj["metadata"]["resourceVersion"]) for obj in objects)
+        self._versions, self._uids = itertools.count(newest + 1), itertools.count(newest + 1)
+        created = max(obj["metadata"]["creationTimestamp"] for obj in objects)
+        self.skew = (datetime.fromisoformat(created) - self.now()).total_seconds() + 300
+        for obj in objects:
+            self._record_event("ADDED", key_of(obj), obj)
+
     def set_status(self, obj, status, manager):
         kind = api_resources.get_kind(obj)
         self.update(kind, key_of(obj), {"status": status}, manager, "status")

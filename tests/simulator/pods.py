@@ -179,6 +179,11 @@ class Pods:
         running = self._sets.get(ref_of(deployment))
         return running[-1].program if running else self._read_program(deployment)
 
+    def sync_all(self):
+        """Start the pods of Deployments that were loaded with a status."""
+        for deployment in self._api.list_kind(DEPLOYMENT):
+            self._sync_deployment(ref_of(deployment))
+
     def finish_starting(self):
         """Make every pod ready, even one that would never start."""
         for pods in self.list_all():

@@ -28,7 +28,7 @@ class Url(NamedTuple):
     tag: str = ""
 
     def is_served(self, state: State) -> bool:
-        """Return whether it answers in a state. Only its own object makes a URL private."""
+        """Return whether it answers in a state. The graph is labeled `exposed`."""
         others = {"domain": state.has_domain, "graph": True}
         return others.get(self.kind, not state.is_private) and not state.is_deleted
 
@@ -109,6 +109,7 @@ class Service:
         spec = {"nodes": {"root": {"routerType": "Sequence", "steps": [{"serviceName": NAME}]}}}
         graph = self._frame("serving.kserve.io/v1alpha1", "InferenceGraph", GRAPH, spec=spec)
         graph["metadata"]["annotations"] = {"serving.kserve.io/deploymentMode": "Standard"}
+        graph["metadata"]["labels"] = {"networking.kserve.io/visibility": "exposed"}
         return graph
 
     def _build_spec(self, state: State) -> Object:

@@ -195,6 +195,7 @@ class Switch(StrEnum):
     KEEP_UNAUTHORIZED_TAG = "S-40"
     OMIT_DOMAIN_FINALIZER = "S-41"
     REJECT_IGNORED_VISIBILITY = "A2"
+    CLOSE_UNPROTECTED_HOSTS = "A3"
 
     @property
     def label(self) -> str:

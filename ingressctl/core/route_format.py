@@ -52,6 +52,11 @@ class Backend(Value, frozen=True):
         return name in (self.service.name, *(host.partition(".")[0] for host in hosts))
 
 
+def leads_to_any(backends: Iterable[Backend], names: Set[str]) -> bool:
+    """Return whether any of the backends leads to one of the named Services."""
+    return any(backend.leads_to(name) for backend in backends for name in names)
+
+
 def parse_service(address: str, namespace: str) -> Ref:
     """Return the Service of a DNS name such as ``iris`` or ``iris.ml.svc.cluster.local``."""
     name, _, domain = address.partition(".")
@@ -155,6 +160,17 @@ class RouteFormat:
             for text, _ in _iter_strings(spec, None)
         )
         return None if is_mentioned else spec
+
+    def remove_backends(self, obj: Raw, names: Set[str], hosts: Set[str]) -> Raw | None:
+        """Return a spec in which no rule for `hosts` leads to one of the named Services.
+
+        The result is None if no rule would be left, or if the spec cannot be edited.
+        """
+        return None if leads_to_any(self.list_backends(obj), names) else get_mapping(obj, "spec")
+
+    def rule_leads_to(self, obj: Raw, field: str, rule: Raw, names: Set[str]) -> bool:
+        """Return whether one entry of the spec's list `field` leads to a named Service."""
+        return leads_to_any(self.list_backends({**obj, "spec": {field: [rule]}}), names)
 
     def can_remove_hosts(self, obj: Raw, removed: Set[str]) -> bool:
         """Return whether `remove_hosts` closes these hosts without exposing another one."""

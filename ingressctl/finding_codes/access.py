@@ -155,13 +155,14 @@ ENABLE_AUTH_HAS_NO_EFFECT = define(
     "IC8006",
     "error",
     "enable-auth has no effect",
-    "security.opendatahub.io/enable-auth has no effect when ingressctl manages the workloads, "
-    "so the model is served to anonymous callers",
+    "security.opendatahub.io/enable-auth has no effect here, so nothing would keep anonymous "
+    "callers from a public host",
     "add the annotation ingressctl.dev/api-keys or ingressctl.dev/jwt, or remove this one",
 )
 """Cause: Open Data Hub protects a model that has the annotation
-`security.opendatahub.io/enable-auth`. ingressctl does not implement that, so once it manages the
-workloads, anyone can call the model.
+`security.opendatahub.io/enable-auth`. Neither ingressctl nor upstream KServe implements that.
+ingressctl therefore gives the model no public host, except under `--compat kserve`. Pods in the
+cluster can still call it.
 
 Example: The service was migrated with its annotations.
 
@@ -213,7 +214,8 @@ GRAPH_CALLS_PROTECTED_SERVICE = define(
     "{remedy}",
 )
 """Cause: A graph's router calls its steps inside the cluster, where they need no credentials. A
-public graph without authentication therefore lets anyone use a protected service.
+public graph without authentication therefore lets anyone use a protected service. ingressctl closes
+such a graph (IC6010), except under `--compat kserve` and in the cases of IC6011 and IC6012.
 
 Example: `iris` needs a key, but `pipeline` does not.
 
@@ -242,7 +244,7 @@ spec:
 ```
 
 ```sh
-ingressctl check -f example.yaml --against none --provider envoy
+ingressctl check -f example.yaml --against none --compat better,-close-unprotected-hosts
 ```
 
 Fix: Add `ingressctl.dev/api-keys` or `ingressctl.dev/jwt` to the graph, or label it
@@ -372,8 +374,8 @@ UNPROTECTED_ROUTE_WITHHELD = define(
     "annotate it with {waiver}=true",
 )
 """Cause: An Ingress annotation demands credentials or a client certificate, or limits client
-addresses. Only one ingress controller enforces it, so the service gets no new route at any other
-gateway. If it has an Ingress, that keeps serving in its current class. Otherwise it is not Ready.
+addresses. Only one ingress controller enforces it, so the service gets no route at any other
+gateway, and none in Knative mode. An Ingress that enforces it keeps serving in its current class.
 In a move, the same applies to every annotation that is not known to be harmless, and to a
 SecurityPolicy of Envoy Gateway.
 
@@ -409,8 +411,8 @@ PROTECTION_NOT_ENFORCED = define(
     "protect it at that gateway; then remove the annotation",
 )
 """Cause: A service has a protective Ingress annotation, and a public route at a gateway that
-ignores it. The route stays, because it exists already, or because KServe or Knative publishes it.
-A new service also gets its route if ingressctl merely does not know the annotation.
+ignores it. The route stays, because KServe publishes it, or because ingressctl merely does not know
+whether the annotation protects anything.
 
 Example: A service in Knative mode has no Ingress.
 
@@ -425,6 +427,10 @@ metadata:
 spec:
   predictor:
     model: {modelFormat: {name: sklearn}, storageUri: gs://models/iris/1}
+```
+
+```sh
+ingressctl check -f example.yaml --against none --setup kserve
 ```
 
 Fix: Protect the service with the gateway's own policy or with API keys, or make it cluster-local.
@@ -518,4 +524,21 @@ Example: Beside KServe and net-istio, you create `iris` with `ingressctl.dev/api
 
 Fix: Deploy the service in Standard mode, or let ingressctl be Knative's networking layer; see
 docs/install/from-knative.md.
+"""
+
+BACKEND_AUTHENTICATION_IGNORED = define(
+    "IC8015",
+    "error",
+    "route would bypass a backend's authentication",
+    "no public route is published, because nothing enforces the authentication of {backend}",
+    "give {backend} API keys or a JWT, or remove the annotation that asks for authentication",
+)
+"""Cause: A DomainMapping or KIngress leads to a service that asks for authentication with another
+product's annotation (IC8006, IC8013). A mapping publishes a private service on purpose, but it
+never admits callers whom the service wants to keep out.
+
+Example: `api.example.org` is mapped to `iris`, which has `security.opendatahub.io/enable-auth`.
+
+Fix: Add `ingressctl.dev/api-keys` or `ingressctl.dev/jwt` to the service, which the mapping then
+inherits. If anyone may call the model, remove the annotation.
 """

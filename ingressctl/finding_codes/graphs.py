@@ -191,19 +191,75 @@ Fix: Correct the URL, or use `serviceName`, which follows the service's address 
 GRAPH_NOT_PUBLISHED = define(
     "IC6010",
     "warning",
-    "graph from KServe stays unpublished",
-    "the graph gets no public route, because KServe gave it none and it calls {target}, which is "
-    "private or protected",
+    "graph stays unpublished",
+    "the graph {graph} gets no public host, because {cause}",
     "label the graph networking.kserve.io/visibility=cluster-local to keep it private; only if "
-    "anyone may call {target} through it, use networking.kserve.io/visibility=exposed",
+    "anyone may call its steps through it, use networking.kserve.io/visibility=exposed",
 )
-"""Cause: KServe creates no route for a graph in Standard mode. ingressctl does, but this route
-would let anyone call a service that is private or needs credentials. This applies beside KServe and
-to graphs that were taken over from it. A graph that ingressctl already routes keeps its route.
+"""Cause: A router calls its steps inside the cluster, so a public graph would let anyone call a
+service that is private or needs credentials. That includes the steps of the graphs that it calls.
+A Standard-mode graph that KServe ran before ingressctl had no public host, and gets none either.
 
-Example: On a KServe cluster, the graph `pipeline` has no visibility label and calls `iris`, which
-is `cluster-local`. You then install ingressctl.
+Example: `pipeline` has no visibility label, and calls a private service.
+
+```yaml
+apiVersion: serving.kserve.io/v1beta1
+kind: InferenceService
+metadata:
+  name: iris
+  labels: {networking.kserve.io/visibility: cluster-local}
+  annotations: {serving.kserve.io/deploymentMode: Standard}
+spec:
+  predictor:
+    model: {modelFormat: {name: sklearn}, storageUri: gs://models/iris/1}
+---
+apiVersion: serving.kserve.io/v1alpha1
+kind: InferenceGraph
+metadata:
+  name: pipeline
+  annotations: {serving.kserve.io/deploymentMode: Standard}
+spec:
+  nodes:
+    root:
+      routerType: Sequence
+      steps:
+        - serviceName: iris
+```
 
 Fix: Set the graph's label `networking.kserve.io/visibility` to `cluster-local`, or to `exposed` if
 it should be public. Giving the graph its own API keys or JWT publishes it too.
+"""
+
+GRAPH_AWAITS_DECISION = define(
+    "IC6011",
+    "warning",
+    "public graph awaits its owner's decision",
+    "the graph was already public and stays so for now, although it calls {target}",
+    "label the graph networking.kserve.io/visibility=cluster-local to close its host, or "
+    "networking.kserve.io/visibility=exposed to keep it",
+)
+"""Cause: The graph's host was served before an upgrade or a takeover, and may be meant as a public
+front for private models. It stays open until you label the graph. It closes at once if the graph
+comes to reach anything else that is private or needs credentials.
+
+Example: ingressctl 0.12 published `pipeline`, which calls the private service `iris`. You upgrade.
+
+Fix: Set the graph's label `networking.kserve.io/visibility` to `cluster-local` or to `exposed`.
+"""
+
+GRAPH_CANNOT_BE_CLOSED = define(
+    "IC6012",
+    "error",
+    "Knative publishes a graph with a private step",
+    "Knative's networking layer publishes the graph, although it calls {target}",
+    "label the graph networking.knative.dev/visibility=cluster-local; only if anyone may call its "
+    "steps through it, use networking.kserve.io/visibility=exposed",
+)
+"""Cause: The graph reaches a service that is private or needs credentials. ingressctl cannot close
+its host, because KServe writes the graph's Knative Service and another controller its routes.
+
+Example: Beside KServe and net-istio, the Knative-mode graph `pipeline` calls the private `iris`.
+
+Fix: Label the graph `networking.knative.dev/visibility: cluster-local`, or
+`networking.kserve.io/visibility: exposed` if it should be public.
 """

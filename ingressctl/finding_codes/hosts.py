@@ -29,10 +29,10 @@ PRIVATE_TAG_FORGOTTEN = define(
     "stopping deletes Service {name} with its visibility label, so its tag returns as a public one",
     "make the whole service cluster-local until you have resumed it and labeled the tag again",
 )
-"""Cause: A tag is private because its placeholder Service has a label. ingressctl can restore that
-label only where it replaces both KServe and Knative Serving.
+"""Cause: A tag is private because its placeholder Service has a label. ingressctl records that
+label in the status, which KServe clears when it stops a service.
 
-Example: Knative's own controller runs a service whose tag `latest` is private, and you stop it.
+Example: KServe runs a service whose tag `latest` is private, and you stop it.
 
 Fix: Label the service `cluster-local` before you resume it. Then label the new placeholder, and
 remove the label from the service.

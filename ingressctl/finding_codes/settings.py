@@ -156,12 +156,13 @@ UNRECOGNIZED_VISIBILITY_LABEL = define(
     "IC1110",
     "error",
     "unrecognized visibility label",
-    "{key} is {value!r}, which has no effect; it does not make the object private",
+    "{key} is {value!r}, which is not a valid way to make the object private",
     "set the label {right}: cluster-local",
 )
-"""Cause: A label or annotation looks as if it made the object private, but does not, so the object
-stays public. Only the exact value `cluster-local` counts, and only as a label in the object's own
-`metadata`. Knative's former key `serving.knative.dev/visibility` no longer works.
+"""Cause: A label or annotation looks as if it made the object private, but KServe and Knative
+ignore it. Only the exact value `cluster-local` counts, and only as a label in the object's own
+`metadata`. Knative's former key `serving.knative.dev/visibility` no longer works. Until you correct
+the setting, ingressctl closes the hosts that it writes. Those of KServe and Knative stay public.
 
 Example: `private` is not a visibility.
 

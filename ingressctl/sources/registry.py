@@ -12,6 +12,7 @@ from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source import permissions
 from ingressctl.core.source.interface import Source
+from ingressctl.core.source.visibility import PUBLIC, Visibility
 from ingressctl.core.source.write_policy import ROUTED, WritePolicy
 from ingressctl.sources.knative.admission import size_limits, webhook
 from ingressctl.sources.knative.configuration import source as configuration
@@ -83,6 +84,13 @@ CHECKS = tuple(dict.fromkeys(check for source in SOURCES for check in source.che
 def find_source(obj: Raw) -> Source | None:
     """Return the source that reconciles an object, or None."""
     return BY_KIND.get(kind_of(obj))
+
+
+def find_visibility(obj: Raw, reader: Reader) -> Visibility:
+    """Return what an object keeps private, by a label or for another reason."""
+    source = find_source(obj)
+    find = source and source.restrictions.find_visibility
+    return find(obj, reader) if find else PUBLIC
 
 
 def get_write_policy(kind: Kind, settings: Settings) -> WritePolicy:

@@ -185,11 +185,11 @@ def test_an_invalid_annotation_is_refused_on_every_kind(name, key, value):
     assert (error.code, error.path) == ("IC1302", f'metadata.annotations["{key}"]')
 
 
-def test_the_webhook_warns_about_an_open_graph_whichever_is_applied_last():
+def test_the_webhook_warns_about_a_closed_graph_whichever_is_applied_last():
     step = {"serviceName": "iris"}
     graph, service = builders.graph("chain", {}, step=step), builders.service()
-    assert list_codes(review(graph, others=[service]).warnings) == ["IC8008"]
-    assert list_codes(review(service, others=[graph]).warnings) == ["IC8004", "IC8008"]
+    assert list_codes(review(graph, others=[service]).warnings) == ["IC6010"]
+    assert list_codes(review(service, others=[graph]).warnings) == ["IC8004", "IC6010"]
     protected = builders.graph("chain", step=step)
     assert list_codes(review(protected, others=[service]).warnings) == ["IC8004"]
     assert list_codes(review(builders.service("other"), others=[graph]).warnings) == ["IC8004"]

@@ -153,8 +153,9 @@ def test_keys_are_not_printed(tmp_path, command):
 def test_enable_auth_is_an_error_unless_the_service_is_protected(invoke, tmp_path):
     ignored = invoke(("check",), builders.service(annotations=ENABLE_AUTH))
     assert (ignored.code, "enable-auth has no effect" in ignored.out) == (1, True)
-    beside = run("check", "-f", tmp_path / "input.yaml", "--against=none", "--setup=beside")
-    assert "IC8006" not in beside.out
+    offline = ("check", "-f", tmp_path / "input.yaml", "--against", "none", "--setup")
+    assert "IC8006" in run(*offline, "beside").out
+    assert "IC8006" not in run(*offline, "beside", "--config-namespace", "opendatahub").out
     protected = invoke(("check",), builders.service(annotations=ENABLE_AUTH | KEYS))
     assert (protected.code, "IC8006" in protected.out) == (0, False)
 
@@ -163,9 +164,9 @@ def test_enable_auth_is_an_error_unless_the_service_is_protected(invoke, tmp_pat
     ("code", "manifest"),
     tiers.sample(
         [
-            ("IC8008", builders.graph("chain", {}, step={"serviceName": "iris"})),
+            ("IC6010", builders.graph("chain", {}, step={"serviceName": "iris"})),
             (
-                "IC8008",
+                "IC6010",
                 builders.graph("chain", {}, step={"serviceUrl": "http://iris-predictor.team-a"}),
             ),
             ("IC8009", builders.service("b", KEYS | {"ingressctl.dev/protect-in-cluster": "true"})),

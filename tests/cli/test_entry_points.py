@@ -12,6 +12,7 @@ from tests.cli.cli_runner import run
 from tests.cli.traffic_reports import DOMAIN, PRIVATE, service, virtual_service
 
 KEYS = {"ingressctl.dev/api-keys": "keys"}
+EXPOSED = {"networking.kserve.io/visibility": "exposed"}
 MODES = ("Standard", "Knative")
 LOCAL_GATEWAY = "knative-local-gateway.istio-system.svc.cluster.local"
 MAPPING = yaml.safe_load("""
@@ -54,11 +55,14 @@ ALIAS = own_service(type="ExternalName", externalName="iris-predictor.ns.svc.clu
 WAYS = {
     "mapping": ("Knative", [MAPPING]),
     "mapping-standard": ("Standard", [MAPPING]),
-    "graph": ("Standard", [graph()]),
+    "graph": ("Standard", [graph(labels=EXPOSED)]),
     "graph-knative": ("Knative", [graph()]),
-    "step-url": ("Standard", [graph(serviceUrl="http://iris-predictor/v1")]),
+    "step-url": ("Standard", [graph(labels=EXPOSED, serviceUrl="http://iris-predictor/v1")]),
     "step-url-knative": ("Knative", [graph(serviceUrl="http://iris-predictor.ns/v1")]),
-    "nested-graph": ("Standard", [graph(graphName="inner"), graph("inner", labels=PRIVATE)]),
+    "nested-graph": (
+        "Standard",
+        [graph(labels=EXPOSED, graphName="inner"), graph("inner", labels=PRIVATE)],
+    ),
     "route": ("Standard", [route("iris-predictor", prefix="/iris/")]),
     "route-to-graph": ("Standard", [route("inner"), graph("inner", labels=PRIVATE)]),
     "route-to-revision": ("Knative", [route("iris-predictor-00001")]),
@@ -69,6 +73,8 @@ WAYS = {
     "load-balancer": ("Standard", [own_service(type="LoadBalancer", selector=PODS)]),
 }
 """Each way's deployment mode and objects. The first object is the one that publishes the model."""
+INTENDED = ("graph", "step-url", "nested-graph")
+"""The other graphs run on Knative, whose hosts the default set-up cannot close."""
 
 
 def write(folder, mode, objects):
@@ -111,7 +117,7 @@ def test_describe_lists_a_way_to_a_private_service(tmp_path, way):
 
 
 @pytest.mark.parametrize("command", tiers.sample(["preview", "check"]))
-@pytest.mark.parametrize("way", tiers.sample(WAYS, 5))
+@pytest.mark.parametrize("way", tiers.sample([way for way in WAYS if way not in INTENDED], 5))
 def test_making_a_service_private_warns_of_a_way_that_remains(tmp_path, way, command):
     mode, objects = WAYS[way]
     before, after = [service(), *objects], [service(labels=PRIVATE), *objects]
@@ -121,7 +127,7 @@ def test_making_a_service_private_warns_of_a_way_that_remains(tmp_path, way, com
 
 
 @pytest.mark.parametrize("command", ["preview", "check"])
-@pytest.mark.parametrize("way", ["mapping", "graph", "route"])
+@pytest.mark.parametrize("way", ["mapping", "graph-knative", "route"])
 def test_opening_a_way_to_a_private_service_warns(tmp_path, way, command):
     mode, objects = WAYS[way]
     before = [service(labels=PRIVATE)]
@@ -131,7 +137,8 @@ def test_opening_a_way_to_a_private_service_warns(tmp_path, way, command):
 
 @pytest.mark.parametrize("command", tiers.sample(["preview", "check"]))
 @pytest.mark.parametrize(
-    ("way", "code"), [("route", "IC3630"), ("nested-graph", "IC3630"), ("graph", "IC8008")]
+    ("way", "code"),
+    [("route", "IC3630"), ("route-to-graph", "IC3630"), ("graph-knative", "IC8008")],
 )
 def test_requiring_a_key_warns_once_of_a_way_without_one(tmp_path, way, code, command):
     mode, objects = WAYS[way]
@@ -140,8 +147,19 @@ def test_requiring_a_key_warns_once_of_a_way_without_one(tmp_path, way, code, co
     assert re.findall(r"warning \[(IC3630|IC8008)\]", output) == [code]
 
 
+@pytest.mark.parametrize("way", INTENDED)
+def test_an_exposed_graph_is_no_warning(tmp_path, way):
+    mode, objects = WAYS[way]
+    before, after = [service(), *objects], [service(labels=PRIVATE), *objects]
+    assert "IC3602" not in compare("check", tmp_path, mode, before, after)
+
+
 def test_describe_shows_which_ways_need_a_key(tmp_path):
-    objects = [builders.annotate(service(), KEYS), graph(), route("iris-predictor", prefix="/a/")]
+    objects = [
+        builders.annotate(service(), KEYS),
+        graph(labels=EXPOSED),
+        route("iris-predictor", prefix="/a/"),
+    ]
     assert list_ways(tmp_path, "Standard", objects) == [
         ["http://iris-ns.example.com/", "API key"],
         ["http://iris-predictor-ns.example.com/", "API key"],
@@ -175,7 +193,7 @@ def test_in_cluster_callers_and_other_services_are_no_way_in(tmp_path, mode):
 
 
 def test_graphs_that_call_each_other_are_followed_once(tmp_path):
-    first, second = graph(serviceUrl="http://inner"), graph("inner", labels=PRIVATE)
+    first, second = graph(labels=EXPOSED, serviceUrl="http://inner"), graph("inner", labels=PRIVATE)
     second["spec"]["nodes"]["root"]["steps"].append({"serviceUrl": "http://front"})
     # Admission rejects a cycle, unless an alias hides it.
     alias = own_service(type="ExternalName", externalName="chain.ns.svc.cluster.local")
@@ -185,7 +203,7 @@ def test_graphs_that_call_each_other_are_followed_once(tmp_path):
 
 def test_the_report_says_that_a_new_graph_makes_a_private_model_public(tmp_path):
     private = service(labels=PRIVATE)
-    output = compare("preview", tmp_path, "Standard", [private], [private, graph()])
+    output = compare("preview", tmp_path, "Standard", [private], [private, graph(labels=EXPOSED)])
     assert "warning [IC3502] (InferenceGraph ns/chain" in output
 
 

@@ -1,4 +1,4 @@
-"""A stored object with an ineffective visibility label keeps working and gets a Warning."""
+"""A stored object with a mistaken visibility label stays Ready, is closed and gets a Warning."""
 
 import pytest
 
@@ -24,7 +24,5 @@ async def test_a_stored_mistake_gets_a_warning_event(server, kubeconfig):
         await wait_until_ready(server)
         (event,) = await eventually("the Event", list_warnings)
     assert event["type"] == "Warning"
-    assert (
-        "'ClusterLocal', which has no effect; it does not make the object private" in event["note"]
-    )
-    assert list_kind(server, "HTTPRoute")
+    assert "'ClusterLocal', which is not a valid way to make the object private" in event["note"]
+    assert not list_kind(server, "HTTPRoute")

@@ -48,6 +48,25 @@ class Exposure:
             for answer in network.send_anonymous(host):
                 if answer.status == 200:
                     return f"an anonymous request for {host} reaches {answer.text}"
+        return self._find_explanation()
+
+    def _find_explanation(self):
+        """Every host of the service may have a rule for `:explain`."""
+        recent = [edit.desired for edit in self._recent]
+        if not recent or not all(
+            item.private_component == "explainer" and item.explainer for item in recent
+        ):
+            return ""
+        network, path = self._cluster.network, f"/v1/models/{self._names.name}:explain"
+        for host in network.list_loaded_hosts():
+            if host != MAPPING.name and not host.endswith(
+                (".local", ".svc", f".{self._names.namespace}")
+            ):
+                for answer in network.send(host, path, has_key=False):
+                    if answer.caller and answer.caller.name.startswith(
+                        f"{self._names.name}-explainer"
+                    ):
+                        return f"an anonymous request for {host}{path} reaches the explainer"
         return ""
 
     def _must_be_closed(self, host):
@@ -56,11 +75,11 @@ class Exposure:
     def _protects(self, edit, host):
         desired, name = edit.desired, self._names.parse_host(host)
         if name == GRAPH.name:
-            return False  # a graph publishes its steps on purpose
-        if desired.has_keys:
+            return bool(desired.graph_timeout) and desired.is_graph_closed
+        if desired.has_keys or desired.lacks_authentication:
             return True
         if host == MAPPING.name:
-            return False  # so does a DomainMapping, but it inherits keys
+            return False  # a DomainMapping publishes a private service on purpose
         is_tag_private = edit.placeholder and edit.placeholder == self._get_placeholder()
         if is_tag_private and name == self._names.private_tag.name:
             return True

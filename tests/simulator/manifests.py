@@ -76,6 +76,12 @@ class Names(NamedTuple):
 NAMES = Names()
 SERVICE, GRAPH, MAPPING = NAMES.service, NAMES.graph, NAMES.mapping
 PRIVATE_TAG, PREREQUISITES = NAMES.private_tag, NAMES.build_prerequisites()
+COMPONENTS = ("predictor", "transformer", "explainer")
+SIGNS = {
+    "": {},
+    "misspelled-label": {"labels": {"networking.kserve.io/visiblity": "cluster-local"}},
+    "enable-auth": {"annotations": {"security.opendatahub.io/enable-auth": "true"}},
+}
 
 
 class Model(NamedTuple):
@@ -134,6 +140,10 @@ class Desired:
     """Whether the user labels `Names.private_tag`, if it exists."""
     graph_target: str = ""
     """The component or "tag" that the graph calls by `serviceUrl`, even if it does not exist."""
+    is_graph_exposed: bool = True
+    """Whether the graph's owner has asked to publish it, even in front of a private model."""
+    sign: str = ""
+    """A key of `SIGNS`: the service asks for privacy in a way that nothing enforces."""
     obstacle: str = ""
     """Why the controller cannot apply the service: "pause", "invalid-spec" or "no-runtime"."""
     names: Names = NAMES
@@ -141,7 +151,21 @@ class Desired:
     @property
     def protection(self):
         """The fields that restrict access."""
-        return self.has_keys, self.is_private, self.private_component, self.has_private_tag
+        own = self.has_keys, self.is_private, self.private_component, self.has_private_tag
+        return *own, self.sign, self.is_graph_exposed
+
+    @property
+    def lacks_authentication(self):
+        return self.sign == "enable-auth" and not self.has_keys
+
+    @property
+    def is_graph_closed(self):
+        """Whether the graph's step leads to something that is not meant to be public."""
+        if self.is_graph_exposed or self.is_deleted:
+            return False
+        name = self.names.name
+        called = f"{name}-{self.graph_target}" if self.graph_target in COMPONENTS else name
+        return self.has_keys or self.is_host_private(self.format_host(called))
 
     @property
     def max_percent(self):
@@ -163,6 +187,7 @@ class Desired:
         """Return each object's manifest, or None if it must not exist."""
         names = self.names
         graph = builders.graph(GRAPH.name, self._select_gateways(), self.graph_mode, self._step)
+        graph["metadata"]["labels"] = {KSERVE_LABEL: "exposed"} if self.is_graph_exposed else {}
         graph["spec"]["timeout"] = self.graph_timeout
         target = ("serving.kserve.io/v1beta1", SERVICE.kind, names.name)
         mapping = builders.mapping(MAPPING.name, *target)
@@ -199,7 +224,8 @@ class Desired:
             for tag in ("", "latest-", "prev-")
         }
         component = components.get(self.names.parse_host(host), entry)
-        return self.is_private or component == self.private_component
+        has_sign = self.sign == "misspelled-label" or self.lacks_authentication
+        return self.is_private or has_sign or component == self.private_component
 
     def list_calls(self):
         """Return the requests that must be answered once everything is ready."""
@@ -208,9 +234,10 @@ class Desired:
         calls = [call for call in self.list_own_calls() if not self.is_host_private(call.host)]
         if self.gateways and self.is_host_private(self.format_host(self.names.name)):
             calls = []  # the components' hosts are in the service's own route, which is private
-        if not self.graph_target:
+        if not (self.graph_target or self.is_graph_closed):
             calls += self._send_to_gateways(self.list_graph_calls())
-        return calls + ([Call(MAPPING.name)] if self.has_mapping else [])
+        is_mapped = self.has_mapping and not self.lacks_authentication
+        return calls + ([Call(MAPPING.name)] if is_mapped else [])
 
     def list_knative_calls(self):
         """Return the requests that Knative's routes answer, unless gateways are selected."""
@@ -260,6 +287,8 @@ class Desired:
             compare = {"compare": comparisons.COMPARE} if self.has_comparison else {}
             annotations[PLAN_ANNOTATION] = json.dumps({"steps": steps, **compare})
         labels = {self.label: "cluster-local"} if self.is_private else {}
+        labels |= SIGNS[self.sign].get("labels", {})
+        annotations |= SIGNS[self.sign].get("annotations", {})
         spec = self._build_knative_spec() if self.mode == "Knative" else self._build_standard_spec()
         for name in ("transformer", "explainer"):
             if image := getattr(self, name):

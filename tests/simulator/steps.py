@@ -121,6 +121,15 @@ def _toggle_component_visibility(desired, step, version):
     return replace(desired, private_component="" if desired.private_component else component)
 
 
+def _toggle_sign(desired, step, version):
+    return replace(desired, sign="" if desired.sign else step.name)
+
+
+def _toggle_graph_exposure(desired, step, version):
+    is_exposed = not desired.is_graph_exposed
+    return replace(desired, is_graph_exposed=is_exposed, graph_timeout=desired.graph_timeout or 1)
+
+
 def _toggle_graph_target(desired, step, version):
     component = "transformer" if desired.transformer else "predictor"
     target = "" if desired.graph_target else component
@@ -166,6 +175,9 @@ EDITS = {
     "component-visibility": _toggle_component_visibility,
     "tag-visibility": partial(_toggle, "has_private_tag"),
     "service-url": _toggle_graph_target,
+    "graph-exposure": _toggle_graph_exposure,
+    "misspelled-label": _toggle_sign,
+    "enable-auth": _toggle_sign,
     "several": _edit_several,
     **dict.fromkeys(OBSTACLES, _toggle_obstacle),
     "domain": _change_domain,
@@ -191,6 +203,9 @@ _PRIVACY_WEIGHTS = {
     "component-visibility": 8,
     "tag-visibility": 6,
     "service-url": 6,
+    "graph-exposure": 10,
+    "misspelled-label": 4,
+    "enable-auth": 4,
     "several": 12,
     "denied-writes": 10,
     "lost-config": 4,

@@ -173,11 +173,11 @@ def test_a_waived_route_opens_once_old_connections_have_closed(stage):
         assert (cluster.call(PUBLIC_GATEWAY), cluster.get_condition(kind)) == ("v1", "True")
 
 
-def test_an_existing_route_is_reported_but_not_withdrawn():
+def test_an_existing_route_that_ignores_a_new_protection_is_withdrawn():
     with start("gateway_api", "ingress", BEFORE) as cluster:
         cluster.deploy()
         cluster.deploy(LOGIN, "v2")
-        assert cluster.call(PUBLIC_GATEWAY) == "v2"
+        assert cluster.call(PUBLIC_GATEWAY) not in ("v1", "v2")
         assert "ProtectionNotEnforced" in {event.reason for event in cluster.events}
 
 

@@ -33,6 +33,7 @@ KNATIVE, STANDARD = Desired("Knative", "Standard"), Desired("Standard", "Standar
 CALLED_TRANSFORMER = replace(KNATIVE, transformer="t1", graph_timeout=1, graph_target="transformer")
 SELECTS_GATEWAY = replace(KNATIVE, transformer="t1", gateways=(installations.PUBLIC_GATEWAY,))
 DENY_WORKLOADS, DENY_ROUTES, DENY_KINGRESSES = (Step("denied-writes", n, 1) for n in (60, 61, 62))
+UNLABELED_GRAPH = replace(STANDARD, graph_timeout=1, is_graph_exposed=False)
 HIDE_PREDICTOR = Step("component-visibility")
 
 CASES = {
@@ -73,6 +74,23 @@ CASES = {
         replace(SELECTS_GATEWAY, names=Names(other_domain="m-predictor.example.net")),
         HIDE_PREDICTOR,
         Step("domain"),
+    ),
+    "a graph's model becomes private": (UNLABELED_GRAPH, Step("visibility")),
+    "a graph's model gets keys": (replace(UNLABELED_GRAPH, graph_mode="Knative"), Step("keys")),
+    "a graph loses its label": (
+        replace(KNATIVE, graph_timeout=1, is_private=True),
+        Step("graph-exposure"),
+    ),
+    "a graph's route cannot be updated": (UNLABELED_GRAPH, DENY_ROUTES, Step("visibility")),
+    "a label is misspelled on a paused service": (KNATIVE, Step("pause"), Step("misspelled-label")),
+    "a mapped service asks for OpenShift's proxy": (
+        replace(UNLABELED_GRAPH, has_mapping=True),
+        Step("enable-auth"),
+    ),
+    "the explainer of a paused service": (
+        replace(KNATIVE, explainer="e1", has_tags=True),
+        Step("pause"),
+        Step("component-visibility", 3),
     ),
     "the ConfigMap is lost": (STANDARD, Step("lost-config", 60, 5), Step("visibility", 0, 40)),
 }

@@ -1,4 +1,4 @@
-"""A takeover does not publish a restricted model through a graph that had no route."""
+"""A takeover does not publish a graph that had no route."""
 
 from datetime import UTC, datetime
 
@@ -17,6 +17,7 @@ from tests.unit.plan.checks import objects
 
 NOW = datetime(2026, 1, 1, tzinfo=UTC)
 PRIVATE = {"labels": {KSERVE_VISIBILITY: "cluster-local"}}
+EXPOSED = {"labels": {KSERVE_VISIBILITY: "exposed"}}
 BY_NAME = {"serviceName": "iris"}
 SETUPS = pytest.mark.parametrize("setup", ["beside", "ingressctl"])
 
@@ -60,12 +61,12 @@ def is_published(simulation):
 
 
 @SETUPS
-@pytest.mark.parametrize("restriction", [PRIVATE, {"annotations": KEYS}])
+@pytest.mark.parametrize("restriction", [{}, PRIVATE, {"annotations": KEYS}])
 @pytest.mark.parametrize(
     "step",
     [BY_NAME, {"serviceUrl": "http://iris-predictor.team-a/v1"}, {"serviceUrl": "http://inner/"}],
 )
-def test_a_graph_that_reaches_a_restricted_service_gets_no_route(setup, restriction, step):
+def test_a_graph_from_kserve_gets_no_route(setup, restriction, step):
     stored = [build_service(restriction), build_graph(step=step), build_graph("inner")]
     simulation = simulate(stored, setup)
     assert not is_published(simulation)
@@ -74,19 +75,19 @@ def test_a_graph_that_reaches_a_restricted_service_gets_no_route(setup, restrict
 
 
 @SETUPS
-@pytest.mark.parametrize(
-    "opt_in", [{"labels": {KSERVE_VISIBILITY: "exposed"}}, {"annotations": KEYS}]
-)
+@pytest.mark.parametrize("opt_in", [EXPOSED, {"annotations": KEYS}])
 def test_its_owner_can_ask_for_the_route(setup, opt_in):
     simulation = simulate([build_service(PRIVATE), build_graph()], setup)
     assert is_published(edit(simulation, GRAPH, opt_in, setup))
 
 
 @SETUPS
-def test_a_routed_graph_keeps_its_route(setup):
+def test_a_graph_that_was_published_needs_its_label_only_for_private_steps(setup):
     service = build_service({})
-    simulation = simulate([service, build_graph()], setup)
-    assert is_published(edit(simulation, ref_of(service), PRIVATE, setup))
+    simulation = simulate([service, build_graph(**EXPOSED)], setup)
+    simulation = edit(simulation, GRAPH, {"labels": None}, setup)
+    assert is_published(simulation)
+    assert not is_published(edit(simulation, ref_of(service), PRIVATE, setup))
 
 
 def test_it_stays_unpublished_after_kserve_is_removed_and_after_a_stop():
@@ -106,13 +107,12 @@ def restore(simulation, *, keeps_service):
 
 
 @pytest.mark.parametrize("keeps_service", [True, False])
-@pytest.mark.parametrize("restriction", [PRIVATE, {}], ids=["withheld", "published"])
-def test_a_restore_keeps_a_graph_as_it_was(restriction, keeps_service):
-    service = build_service(restriction)
-    simulation = simulate([service, build_graph()], "ingressctl")
-    simulation = edit(simulation, ref_of(service), PRIVATE, "ingressctl")
+@pytest.mark.parametrize("is_new", [False, True], ids=["withheld", "published"])
+def test_a_restore_keeps_a_graph_as_it_was(is_new, keeps_service):
+    stored = apply_merge_patch(build_graph(), {"status": None} if is_new else {})
+    simulation = simulate([build_service({}), stored], "ingressctl")
     restored = simulate(restore(simulation, keeps_service=keeps_service), "ingressctl")
-    assert is_published(restored) == (not restriction)
+    assert is_published(restored) == is_new
 
 
 def test_the_routers_service_has_the_mark_until_the_graph_is_published():
@@ -124,10 +124,10 @@ def test_the_routers_service_has_the_mark_until_the_graph_is_published():
     assert is_marked(simulation)
     without_status = apply_merge_patch(simulation.snapshot.get(GRAPH), {"status": None})
     assert not is_published(simulate(simulation.snapshot.overlay([without_status]), "ingressctl"))
-    exposed = {"labels": {KSERVE_VISIBILITY: "exposed"}}
-    assert not is_marked(edit(simulation, GRAPH, exposed, "ingressctl"))
+    assert not is_marked(edit(simulation, GRAPH, EXPOSED, "ingressctl"))
 
 
-def test_a_graph_that_kserve_never_ran_is_published():
-    stored = [build_service(PRIVATE), graph("chain", {}, step=BY_NAME)]
-    assert is_published(simulate(stored, "ingressctl"))
+@SETUPS
+def test_a_new_graph_of_public_models_is_published(setup):
+    stored = [build_service({}), graph("chain", {}, step=BY_NAME)]
+    assert is_published(simulate(stored, setup))

@@ -40,10 +40,11 @@ NOT_DENIED = {
     "it is about a file, not about an object": "IC1761",
     "it is about the installation, not about an object": ("IC1980 IC57*"),
     "it depends on the gateway, on tenant policies or on a Secret; the status reports it": (
-        "IC8001 IC8002 IC8004 IC8005 IC8007 IC8012"
+        "IC8001 IC8002 IC8004 IC8005 IC8007 IC8012 IC8015"
     ),
     "it is about an LLMInferenceService, which the webhook does not intercept": "IC8201 IC8221",
-    "it is denied only where ingressctl manages the workloads": "IC8006",
+    "it is denied except beside OpenShift AI, which enforces the annotation": "IC8006",
+    "it is denied only beside KServe and another networking layer": "IC6012",
     "only the webhook reports it, for an update; `check` reports IC8004": "IC8052",
     "only the webhook reports it, beside KServe; `check` reports IC8007": "IC8053",
     "it is about a cluster without ingressctl, or about routes that KServe has left": "IC74*",

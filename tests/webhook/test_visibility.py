@@ -88,13 +88,9 @@ def test_a_mistake_is_denied_only_when_it_is_introduced(name, path, key, value):
 
     update = review(add(mistaken, "metadata.labels", "team", "a"), mistaken)
     assert (update.errors, update.existing) == ((), (error,))
-    for settings in (
-        {"compat": Compat.parse("kserve,+graph-create-route")},
-        {"beside_kserve": True},
-    ):
-        lenient = review(mistaken, **settings)
-        assert not lenient.errors
-        assert list_codes(lenient.warnings) == [error.code]
+    assert review(mistaken, beside_kserve=True).errors == (error,)
+    lenient = review(mistaken, compat=Compat.parse("kserve,+graph-create-route"))
+    assert (lenient.errors, list_codes(lenient.warnings)) == ((), [error.code])
 
 
 @pytest.mark.parametrize("value", ["public", "external"])
@@ -124,7 +120,7 @@ def test_denial_names_the_key_once_and_does_not_call_the_object_public():
     key = "networking.kserve.io/visiblity"
     (error,) = review(add(OBJECTS["standard"], "metadata.labels", key, LOCAL)).errors
     assert resources._format_finding(error).startswith(
-        f"[IC1110] {key} is 'cluster-local', which has no effect; it does not make the object"
+        f"[IC1110] {key} is 'cluster-local', which is not a valid way to make the object"
     )
 
 

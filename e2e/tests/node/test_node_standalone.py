@@ -183,8 +183,8 @@ def test_a_key_is_rotated_under_load(node, shell, iris):
     print(f"responses during the rotation: {dict(statuses)}")
     assert set(statuses) == {200}
     graphs = node.kubectl("get", "inferencegraphs", "-A", "-o=name").split()
-    # Every graph in this module calls the model, and so is an open way to it.
-    assert [finding["code"] for finding in shell.check()] == ["IC8008"] * len(graphs)
+    # Every graph in this module calls the model, and so has lost its public host.
+    assert [finding["code"] for finding in shell.check()] == ["IC6010"] * len(graphs)
     assert "key-of-" not in node.read_pod_logs(charts.NAMESPACE)
     assert "key-of-" not in node.kubectl("get", "isvc,events", "-o=json")
     node.kubectl("annotate", "isvc/iris", "ingressctl.dev/api-keys-")

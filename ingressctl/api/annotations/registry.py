@@ -299,6 +299,7 @@ INTERNAL_KEYS = frozenset(
         "pins-routes",
         "pod-inputs",
         "port-name",
+        "private-steps",
         "private-tags",
         "provisional-hosts",
         "pinned-revision",

@@ -24,6 +24,7 @@ REASONS = {
     codes.KNATIVE_HOST_UNPROTECTED: "AccessPolicyNotEnforced",
     codes.UNPROTECTED_ROUTE_WITHHELD: "ProtectionNotEnforced",
     codes.FOREIGN_BACKEND_EXPOSED: "BackendNotPublic",
+    codes.BACKEND_AUTHENTICATION_IGNORED: "ProtectionNotEnforced",
     codes.GATEWAY_NOT_CONFIGURED: "GatewayNotConfigured",
     codes.GATEWAY_CHOICE_REFUSED: "GatewayNotAllowed",
 }

@@ -1,21 +1,25 @@
-"""The visibility labels that make an object of any source kind cluster-local."""
+"""The visibility labels, and other signs, that make an object of any source kind cluster-local."""
 
 from __future__ import annotations
 
 from collections.abc import Mapping
+from contextlib import suppress
 
 from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.kserve import route_labels
-from ingressctl.api.kserve.configmaps import LEGACY_MODES
+from ingressctl.api.kserve.configmaps import LEGACY_MODES, ConfigError
 from ingressctl.api.kserve.inferenceservices import (
     CLUSTER_LOCAL,
     KNATIVE_VISIBILITY,
     KSERVE_VISIBILITY,
 )
-from ingressctl.api.refs import Raw, kind_of, labels_of
+from ingressctl.api.refs import Raw, kind_of, labels_of, ref_of
 from ingressctl.api.switches import Switch
 from ingressctl.core.kinds import INFERENCE_GRAPH
+from ingressctl.core.routing import knative_hosts
 from ingressctl.core.snapshot import Reader
+from ingressctl.core.source import privacy_signs
+from ingressctl.core.source.visibility_mistakes import EXPOSED
 
 
 def has_any_local_label(labels: Mapping[str, str]) -> bool:
@@ -33,6 +37,11 @@ def is_marked_private(obj: Raw) -> bool:
     return has_any_local_label(get_mapping(obj, "metadata", "labels"))
 
 
+def is_marked_exposed(obj: Raw) -> bool:
+    """Return whether the owner has asked for a public host, whatever the object leads to."""
+    return get_mapping(obj, "metadata", "labels").get(KSERVE_VISIBILITY) == EXPOSED
+
+
 def can_withdraw(obj: Raw, reader: Reader) -> bool:
     """Return whether `--compat` lets a label remove what a service or graph has published."""
     is_graph = kind_of(obj) == INFERENCE_GRAPH
@@ -40,36 +49,66 @@ def can_withdraw(obj: Raw, reader: Reader) -> bool:
 
 
 def is_enforced(obj: Raw, reader: Reader) -> bool:
-    """Return whether a label removes the public routes of a service or graph."""
+    """Return whether a label or a sign removes the public routes of a service or graph."""
     if not can_withdraw(obj, reader):
         return False
     mode = str(get_mapping(obj, "status").get("deploymentMode") or "")
     mode = LEGACY_MODES.get(mode, mode)
     if not mode:
-        return is_marked_private(obj)
+        return is_marked_private(obj) or privacy_signs.find(obj, reader) is not None
     if mode == "Standard":
-        return _has_label(obj, KSERVE_VISIBILITY, reader)
+        return _is_wholly_private(obj, KSERVE_VISIBILITY, reader)
     return is_component_private(obj, _get_entry_component(obj), reader)
 
 
 def is_component_private(obj: Raw, component: str, reader: Reader) -> bool:
-    """Return whether a Knative-mode service or graph keeps one of its Knative Services private.
+    """Return whether a Knative-mode service or graph keeps one of its Knative Services private."""
+    is_whole = _is_wholly_private(obj, KNATIVE_VISIBILITY, reader)
+    return is_whole or has_private_component(obj, component, reader)
+
+
+def has_private_component(obj: Raw, component: str, reader: Reader) -> bool:
+    """Return whether a component's label, or a selector in config-domain, makes it private.
 
     A component that has left the spec may still be in use, and leads to the same model as the
     service's own host. So it is private if that host is.
     """
-    if _has_label(obj, KNATIVE_VISIBILITY, reader):
-        return True
     if not get_mapping(obj, "spec", component):
         component = _get_entry_component(obj)
-    return get_mapping(obj, "spec", component, "labels").get(KNATIVE_VISIBILITY) == CLUSTER_LOCAL
+    own = get_mapping(obj, "spec", component, "labels")
+    if own.get(KNATIVE_VISIBILITY) == CLUSTER_LOCAL:
+        return True
+    if component == "explainer" and privacy_signs.has_private_explainer(obj, reader):
+        return True
+    labels = {**get_mapping(obj, "metadata", "labels"), **own}
+    return _selects_local_domain(obj, component, labels, reader)
+
+
+def _selects_local_domain(obj: Raw, component: str, labels: Raw, reader: Reader) -> bool:
+    """Knative's default domain is local too, but a missing ConfigMap is no wish for privacy."""
+    if not reader.is_enabled(Switch.CLOSE_UNPROTECTED_HOSTS):
+        return False
+    with suppress(ConfigError):  # Knative keeps its routes then
+        local = f"svc.{reader.settings.cluster_domain}"
+        domains = knative_hosts.list_domains(reader)
+        if not any(domain.selector for domain in domains if domain.name == local):
+            return False
+        added = route_labels.build(ref_of(obj))
+        if kind_of(obj) != INFERENCE_GRAPH:
+            added["component"] = component
+        return knative_hosts.is_local({**labels, **added}, reader=reader)
+    return False
+
+
+def reads_parents(reader: Reader) -> bool:
+    """Return False where this may predict Knative's controllers, which read only the object."""
+    return reader.settings.ingress_classes is not None or "workloads" in reader.settings.write
 
 
 def has_private_parent(obj: Raw, reader: Reader) -> bool:
     """Return whether a Knative object was generated for a private service, component or graph."""
-    settings = reader.settings
-    if settings.ingress_classes is None and "workloads" not in settings.write:
-        return False  # this may predict Knative's own controllers, which read only the object
+    if not reads_parents(reader):
+        return False
     ref = route_labels.find_owner(obj)
     parent = reader.get_manifest(ref) if ref else None
     if parent is None or not can_withdraw(parent, reader):
@@ -77,11 +116,12 @@ def has_private_parent(obj: Raw, reader: Reader) -> bool:
     return is_component_private(parent, labels_of(obj).get("component", ""), reader)
 
 
-def _has_label(obj: Raw, key: str, reader: Reader) -> bool:
-    """Check one deployment mode's label, or either mode's if the switch is on."""
-    if reader.is_enabled(Switch.BOTH_VISIBILITY_LABELS):
-        return is_marked_private(obj)
-    return get_mapping(obj, "metadata", "labels").get(key) == CLUSTER_LOCAL
+def _is_wholly_private(obj: Raw, key: str, reader: Reader) -> bool:
+    """Check one deployment mode's label, or either mode's if the switch is on, and the signs."""
+    if reader.is_enabled(Switch.BOTH_VISIBILITY_LABELS) and is_marked_private(obj):
+        return True
+    is_labeled = get_mapping(obj, "metadata", "labels").get(key) == CLUSTER_LOCAL
+    return is_labeled or privacy_signs.find(obj, reader) is not None
 
 
 def _get_entry_component(obj: Raw) -> str:

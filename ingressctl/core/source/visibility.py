@@ -4,7 +4,10 @@ from __future__ import annotations
 
 from ingressctl.api.records import Record
 from ingressctl.api.refs import Ref
-from ingressctl.core.results.outcome import Patch
+from ingressctl.core.results.outcome import Finding, Patch
+
+WITHHELD_REASON = "NotPublished"
+"""The reason in the route condition of an object that is private without having the label."""
 
 
 class Visibility(Record, kw_only=True):
@@ -16,10 +19,14 @@ class Visibility(Record, kw_only=True):
 
     is_private: bool = False
     """Whether the object's own routes may have no public host at all."""
+    reason: Finding | None = None
+    """Why the object is private, unless it has the label."""
     public_hosts: frozenset[str] | None = None
     """The only hosts that may be public, in lowercase, or None if there is no such list."""
     private_hosts: frozenset[str] = frozenset()
     """The hosts of private components and tags, in lowercase."""
+    private_backends: frozenset[str] = frozenset()
+    """The names of the Services to which no rule of a public host may lead."""
     private_children: frozenset[Ref] = frozenset()
     """The Knative Services and Routes that need Knative's visibility label."""
     private_tags: frozenset[str] = frozenset()
@@ -29,7 +36,7 @@ class Visibility(Record, kw_only=True):
     has_forwarded_requests: bool = False
     """Whether public requests arrive at the cluster-local hosts, which then hide those tags too."""
     withdrawals: tuple[Patch, ...] = ()
-    """Patches that end public access through the object's stored KIngress."""
+    """Patches that end public access through the object's stored KIngress or placeholders."""
 
     @property
     def restricts_routes(self) -> bool:
@@ -38,8 +45,9 @@ class Visibility(Record, kw_only=True):
 
     @property
     def has_private_parts(self) -> bool:
-        """Whether single hosts or tags are private."""
-        return self.public_hosts is not None or bool(self.private_hosts or self.private_tags)
+        """Whether single hosts, backends or tags are private."""
+        parts = self.private_hosts or self.private_backends or self.private_tags
+        return self.public_hosts is not None or bool(parts)
 
     def may_lead_to_private_tag(self, rewritten_host: str) -> bool:
         """Components share the names of tags, so the header alone does not identify one."""

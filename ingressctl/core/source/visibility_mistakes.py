@@ -7,6 +7,7 @@ values other than `cluster-local`, and none works as an annotation or on a pod t
 from __future__ import annotations
 
 import difflib
+import re
 from collections.abc import Iterator, Mapping
 from functools import lru_cache
 
@@ -27,14 +28,18 @@ from ingressctl.finding_codes import codes
 
 KEYS = (KNATIVE_VISIBILITY, KSERVE_VISIBILITY)
 ALL_KEYS = (*KEYS, RETIRED_VISIBILITY)
+EXPOSED = "exposed"
+"""The value of KServe's label that publishes a graph in front of private models. OpenShift AI
+creates a model's Route for it."""
 PUBLIC_VALUES = frozenset(
     {"public", "exposed", "external", "externalip", "cluster-external", "false"}
 )
 """Values that ask for public visibility, which is the default."""
 
 _OWN_LABELS = "metadata.labels"
-_OPENSHIFT_ROUTE = (_OWN_LABELS, KSERVE_VISIBILITY, "exposed")
-"""The label for which OpenShift AI creates a model's Route. Removing it takes the model offline."""
+_EXPOSED_LABEL = (_OWN_LABELS, KSERVE_VISIBILITY, EXPOSED)
+_NETWORKING_PREFIXES = ("networking.kserve.io/", "networking.knative.dev/")
+_UPSTREAM_NAME = re.compile("kserve|knative", re.IGNORECASE)
 
 
 class LabeledObject(Value, frozen=True):
@@ -64,15 +69,26 @@ def find(subject: LabeledObject, reader: Reader | None = None) -> Iterator[Findi
         yield Finding.of(code, ref_of(subject.obj), path=path, written=other, right=subject.right)
         return
     for parent in ("metadata", *subject.nested):
-        for field in (f"{parent}.labels", f"{parent}.annotations"):
-            for key, value in _read_strings(subject.obj, field).items():
-                if (field, key, value) == _OPENSHIFT_ROUTE:
-                    continue
-                is_own_label = field == _OWN_LABELS and key in ALL_KEYS
-                if is_own_label and _selects_domain(subject, key, value, reader):
-                    continue
-                if key in ALL_KEYS or _is_misspelled_visibility(key, value):
-                    yield _report_ignored(subject, field, key, value)
+        yield from find_in(subject, parent, reader)
+
+
+def find_in(subject: LabeledObject, parent: str, reader: Reader | None) -> Iterator[Finding]:
+    """Report each visibility setting among the labels and annotations of the field `parent`."""
+    for field in (f"{parent}.labels", f"{parent}.annotations"):
+        for key, value in _read_strings(subject.obj, field).items():
+            if not is_candidate(key) or (field, key, value) == _EXPOSED_LABEL:
+                continue
+            is_own_label = field == _OWN_LABELS and key in ALL_KEYS
+            if is_own_label and _selects_domain(subject, key, value, reader):
+                continue
+            if _is_visibility_setting(key, value):
+                yield _report_ignored(subject, field, key, value)
+
+
+@lru_cache(maxsize=4096)
+def is_candidate(key: object) -> bool:
+    """Return whether a key could be meant as a visibility label, given the right value."""
+    return has_visibility_name(str(key)) or str(key).startswith(_NETWORKING_PREFIXES)
 
 
 def _selects_domain(subject: LabeledObject, key: str, value: str, reader: Reader | None) -> bool:
@@ -107,8 +123,15 @@ def _report_ignored(subject: LabeledObject, field: str, key: str, value: str) ->
     )
 
 
-def _is_misspelled_visibility(key: str, value: str) -> bool:
-    return _is_similar(key.rpartition("/")[2], "visibility") and _is_similar(value, CLUSTER_LOCAL)
+def _is_visibility_setting(key: str, value: str) -> bool:
+    """Other tools have a label `visibility` too, so its prefix or its value must be KServe's."""
+    is_upstream_key = has_visibility_name(key) and bool(_UPSTREAM_NAME.search(key))
+    return is_upstream_key or _is_similar(value, CLUSTER_LOCAL)
+
+
+def has_visibility_name(key: str) -> bool:
+    """Return whether a key ends in "visibility", or in a misspelling of it."""
+    return _is_similar(re.split(r"[/._-]", key)[-1], "visibility")
 
 
 def _is_similar(text: str, expected: str) -> bool:

@@ -18,7 +18,7 @@ from ingressctl.api.formats.mappings import get_mapping, omit_keys
 from ingressctl.api.kserve import rollouts
 from ingressctl.api.refs import Raw
 from ingressctl.api.schemas import statuses
-from ingressctl.core.status import conditions, rollback_status, route_record
+from ingressctl.core.status import conditions, private_tags, rollback_status, route_record
 
 READY_ANNOTATION = "ingressctl.dev/route-ready"
 URL_ANNOTATION = "ingressctl.dev/url"
@@ -27,6 +27,8 @@ ROUTER_ANNOTATION = "ingressctl.dev/router-update"
 """Changes whenever KServe has to update the router of a graph."""
 UNPUBLISHED_ANNOTATION = "ingressctl.dev/unpublished"
 """Marks a graph that KServe left without a route, until ingressctl gives it one."""
+PRIVATE_STEPS_ANNOTATION = "ingressctl.dev/private-steps"
+"""Has the `graph_privacy.record` of a graph."""
 _ANNOTATIONS = (READY_ANNOTATION, URL_ANNOTATION, STATUS_ANNOTATION, *rollback_status.ANNOTATIONS)
 _URL_FIELDS = ("url", "address")
 
@@ -95,7 +97,7 @@ def encode(obj: Raw, desired: Status) -> Status:
     models = get_mapping(desired, "annotations").get(rollouts.MODELS_ANNOTATION, "")
     stored = annotate(stored, rollouts.MODELS_ANNOTATION, models)
     stored = route_record.with_text(stored, route_record.get_text({"status": desired}))
-    stored = _copy_graph_annotations(stored, desired)
+    stored = _copy_records(stored, desired)
     ready = conditions.get_status(desired, types.route)
     annotations = rollback_status.build_annotations(desired)
     if not ready:
@@ -118,11 +120,13 @@ def annotate(status: Status, key: str, value: str) -> dict[str, Any]:
     return {**rest, "annotations": annotations} if annotations else rest
 
 
-def _copy_graph_annotations(stored: Status, desired: Status) -> Status:
+def _copy_records(stored: Status, desired: Status) -> Status:
     annotations = get_mapping(desired, "annotations")
     if request := annotations.get(ROUTER_ANNOTATION):  # removing it would only cost another write
         stored = annotate(stored, ROUTER_ANNOTATION, request)
-    return annotate(stored, UNPUBLISHED_ANNOTATION, annotations.get(UNPUBLISHED_ANNOTATION, ""))
+    for key in (UNPUBLISHED_ANNOTATION, PRIVATE_STEPS_ANNOTATION, private_tags.ANNOTATION):
+        stored = annotate(stored, key, annotations.get(key, ""))
+    return stored
 
 
 def is_progress(obj: Raw, desired: Status) -> bool:

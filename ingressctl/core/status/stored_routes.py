@@ -91,10 +91,11 @@ def iter_route_backends(routes: Iterable[Route]) -> Iterator[Backend]:
         for group in route.groups:
             hosts = tuple(host.name for host in group.hosts)
             for rule in group.rules:
-                yield from _iter_rule_backends(rule, hosts, route.ref.namespace)
+                yield from iter_rule_backends(rule, hosts, route.ref.namespace)
 
 
-def _iter_rule_backends(rule: Rule, hosts: tuple[str, ...], namespace: str) -> Iterator[Backend]:
+def iter_rule_backends(rule: Rule, hosts: tuple[str, ...], namespace: str) -> Iterator[Backend]:
+    """Yield the backends of one rule of an xDS route."""
     changes, rewrite = rule.filter(SetHeaders), rule.filter(RewriteHost)
     shared = (*(changes.headers if changes else ()), *([("host", rewrite.host)] if rewrite else ()))
     mirrors = (replace(mirror, weight=None) for mirror in rule.mirrors)  # a copy is no share

@@ -9,12 +9,13 @@ from ingressctl.api.access import settings as access
 from ingressctl.api.formats.mappings import get_mapping, omit_keys
 from ingressctl.api.kserve.inferenceservices import (
     COMPONENTS,
-    KNATIVE_VISIBILITY,
     KSERVE_VISIBILITY,
+    OPENSHIFT_AUTH_ANNOTATION,
 )
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, controller_of, ref_of
 from ingressctl.core.snapshot import Reader
+from ingressctl.core.source import visibility_mistakes
 from ingressctl.plan.probe import urls
 from ingressctl.plan.routing import proxy_routes
 from ingressctl.plan.routing.host_tables import HostTables
@@ -22,7 +23,7 @@ from ingressctl.plan.simulate import engine
 from ingressctl.plan.traffic import backend_owners
 from ingressctl.plan.traffic.routing_state import RoutingState
 
-_LABELS = (KNATIVE_VISIBILITY, KSERVE_VISIBILITY)
+_AUTHENTICATION = (*access.ANNOTATIONS, OPENSHIFT_AUTH_ANNOTATION)
 
 
 def find_urls(selected: Iterable[Ref], reader: Reader, now: datetime) -> dict[Ref, list[urls.Url]]:
@@ -46,12 +47,13 @@ def find_urls(selected: Iterable[Ref], reader: Reader, now: datetime) -> dict[Re
 
 def _publish(obj: Raw) -> Raw:
     """Also remove authentication, because a provider that cannot enforce it publishes nothing."""
-    metadata = _omit(omit_keys(obj["metadata"], "uid"), "labels", _LABELS)
+    metadata = _omit_visibility(omit_keys(obj["metadata"], "uid"))
+    labels = {**get_mapping(metadata, "labels"), KSERVE_VISIBILITY: visibility_mistakes.EXPOSED}
     spec = get_mapping(obj, "spec")
-    components = {name: _omit(spec[name], "labels", _LABELS) for name in COMPONENTS if name in spec}
+    components = {name: _omit_visibility(spec[name]) for name in COMPONENTS if name in spec}
     return {
         **obj,
-        "metadata": _omit(metadata, "annotations", access.ANNOTATIONS),
+        "metadata": _omit({**metadata, "labels": labels}, "annotations", _AUTHENTICATION),
         "spec": {**spec, **components},
         "status": _keep_history(get_mapping(obj, "status")),
     }
@@ -64,6 +66,13 @@ def _keep_history(status: Raw) -> Raw:
         component = get_mapping(status, "components", name)
         kept.setdefault("components", {})[name] = omit_keys(component, "url", "traffic")
     return kept
+
+
+def _omit_visibility(holder: Raw) -> Raw:
+    for field in ("labels", "annotations"):
+        keys = list(filter(visibility_mistakes.has_visibility_name, get_mapping(holder, field)))
+        holder = _omit(holder, field, keys)
+    return holder
 
 
 def _omit(holder: Raw, field: str, keys: Collection[str]) -> Raw:

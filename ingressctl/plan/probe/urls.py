@@ -97,9 +97,15 @@ def list_services(reader: Reader) -> list[Raw]:
 
 
 def list_private_parts(obj: Raw, reader: Reader) -> list[str]:
-    """Return the names of a service and of its Knative Services that are labeled cluster-local."""
+    """Return the names of a service and of its components that are private."""
     knative = (item for item in reader.owned(owner_of(obj)) if kind_of(item) == KNATIVE_SERVICE)
-    return [ref_of(item).name for item in (obj, *knative) if is_marked_private(item)]
+    names = [ref_of(item).name for item in (obj, *knative) if _is_private(item, reader)]
+    return [*names, *sorted(registry.find_visibility(obj, reader).private_backends)]
+
+
+def _is_private(obj: Raw, reader: Reader) -> bool:
+    visibility = registry.find_visibility(obj, reader)
+    return is_marked_private(obj) or (visibility.is_private and visibility.reason is not None)
 
 
 class UrlFinder:
@@ -175,7 +181,7 @@ class UrlFinder:
             "http",
             "",
             risks.ROUTER_HEALTH if kind_of(obj) == inferencegraphs.KIND else path or "/",
-            is_private=is_marked_private(obj),
+            is_private=_is_private(obj, self._reader),
             is_grpc=bool(grpc_method),
             is_standard=risks.is_standard(obj, self._reader),
             server=server if path else None,

@@ -15,10 +15,9 @@ from ingressctl.api.refs import Raw, Ref, controller_ref, labels_of, ref_of
 from ingressctl.core.kinds import OPENSHIFT_ROUTE, SERVICE
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Snapshot
+from ingressctl.core.source.privacy_signs import OPENSHIFT_AI_NAMESPACES
 from ingressctl.plan.simulate.engine import Simulation
 
-NAMESPACES = ("redhat-ods-applications", "opendatahub")
-"""The namespaces in which OpenShift AI and Open Data Hub install KServe."""
 PROXY_PORT = 8443
 
 
@@ -26,7 +25,7 @@ def is_installed(snapshot: Snapshot, settings: Settings) -> bool:
     """Return whether OpenShift AI writes the cluster's routes."""
     if settings.controller.routes.has_providers:  # ingressctl's own providers can write Routes too
         return False
-    return settings.config_namespace in NAMESPACES or bool(_list_routes(snapshot))
+    return settings.config_namespace in OPENSHIFT_AI_NAMESPACES or bool(_list_routes(snapshot))
 
 
 def requires_token(service: Raw, snapshot: Snapshot, settings: Settings) -> bool:

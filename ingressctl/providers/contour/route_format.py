@@ -65,6 +65,15 @@ class HttpProxyFormat(RouteFormat):
         ]
         return spec if kept == routes else {**spec, "routes": kept}
 
+    def remove_backends(self, obj: Raw, names: Set[str], hosts: Set[str]) -> Raw | None:
+        """Remove the active routes that lead there."""
+        spec = get_mapping(obj, "spec")
+        routes = list_items(spec, "routes")
+        kept = [route for route in routes if not self.rule_leads_to(obj, "routes", route, names)]
+        if kept == routes:
+            return spec
+        return {**spec, "routes": kept} if kept else None
+
     def is_status_current(self, obj: Raw) -> bool | None:
         """Read the generation of the Valid condition."""
         return is_generation_observed(obj, list_items(obj.get("status"), "conditions"))

@@ -92,6 +92,15 @@ class HttpRouteFormat(RouteFormat):
         ]
         return {**spec, "rules": rules}
 
+    def remove_backends(self, obj: Raw, names: Set[str], hosts: Set[str]) -> Raw | None:
+        """Deactivate the rules that lead there, so that the others keep their positions."""
+        spec = get_mapping(obj, "spec")
+        rules = [
+            deactivate(rule) if self.rule_leads_to(obj, "rules", rule, names) else rule
+            for rule in list_items(spec, "rules")
+        ]
+        return None if all(map(is_inactive, rules)) else {**spec, "rules": rules}
+
     def list_gateways(self, obj: Raw, host: str) -> set[str]:
         """Return the parents, which all hosts share."""
         parents = list_items(obj.get("spec"), "parentRefs")

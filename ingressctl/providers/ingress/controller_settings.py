@@ -10,9 +10,10 @@ from collections.abc import Iterator
 
 from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.refs import Raw, Ref, labels_of, ref_of
+from ingressctl.core.access import access_settings, controller_annotations
 from ingressctl.core.kinds import CONFIG_MAP, INGRESS_CLASS
 from ingressctl.core.snapshot import Reader
-from ingressctl.providers.ingress import access_settings, controller_annotations, read
+from ingressctl.providers.ingress import read
 
 _PREFIX_BY_CHART = {
     "ingress-nginx": "nginx.ingress.kubernetes.io",

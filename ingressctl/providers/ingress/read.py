@@ -22,6 +22,7 @@ from ingressctl.api.refs import (
     ref_of,
     uid_of,
 )
+from ingressctl.core.access import controller_annotations
 from ingressctl.core.kinds import INGRESS, INGRESS_CLASS
 from ingressctl.core.model import Match, Service, WeightedBackend
 from ingressctl.core.results.outcome import Finding
@@ -30,7 +31,6 @@ from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.checks import get_age_key, get_spec
 from ingressctl.core.table import Table, TableMatch, VirtualHost
 from ingressctl.providers.ingress import (
-    controller_annotations,
     nginx_annotations,
     nginx_rules,
     paths,

@@ -4,13 +4,13 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Set
 
-from ingressctl.api.formats.mappings import get_mapping, list_items
+from ingressctl.api.formats.mappings import get_mapping, get_text, list_items
 from ingressctl.api.refs import Raw, Ref, annotations_of, ref_of
+from ingressctl.core.access import controller_annotations
 from ingressctl.core.kinds import SERVICE
 from ingressctl.core.route_format import Backend, RouteFormat, omit_hosts
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.table import host_matches
-from ingressctl.providers.ingress import controller_annotations
 
 
 class IngressFormat(RouteFormat):
@@ -39,6 +39,21 @@ class IngressFormat(RouteFormat):
         patterns = (pattern for entry in entries for pattern in entry.get("hosts") or ("*",))
         is_covered = any(host_matches(str(pattern), host) for pattern in patterns)
         return is_covered or controller_annotations.has_certificate(annotations_of(obj))
+
+    def remove_backends(self, obj: Raw, names: Set[str], hosts: Set[str]) -> Raw | None:
+        """Remove the paths that lead there, and the hosts that lose all their paths."""
+        spec = get_mapping(obj, "spec")
+        rules: list[Raw] = []
+        for rule in list_items(spec, "rules"):
+            paths = list_items(rule.get("http"), "paths")
+            kept = [
+                path for path in paths if get_text(path, "backend", "service", "name") not in names
+            ]
+            if kept == paths:
+                rules.append(rule)
+            elif kept:
+                rules.append({**rule, "http": {"paths": kept}})
+        return {**spec, "rules": rules} if rules else None
 
     def remove_hosts(self, spec: Raw, removed: Set[str], remaining: str) -> Raw:
         """Remove the hosts' rules, and the hosts from the TLS entries."""

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence, Set
+from functools import partial
 
 from ingressctl.api.formats.mappings import get_mapping, list_items
 from ingressctl.api.refs import Raw, Ref, ref_of
@@ -73,6 +74,17 @@ class VirtualServiceFormat(RouteFormat):
             return hosts is None or _is_for_any_host(match, hosts)
 
         return {**spec, "http": _remove_matches(spec, is_removed)}
+
+    def remove_backends(self, obj: Raw, names: Set[str], hosts: Set[str]) -> Raw | None:
+        """Remove the hosts' matches from the rules that lead there. In-cluster matches stay."""
+        spec = get_mapping(obj, "spec")
+        rules: list[Raw] = []
+        for rule in list_items(spec, "http"):
+            if not self.rule_leads_to(obj, "http", rule, names):
+                rules.append(rule)
+            elif rule.get("match"):
+                rules += _remove_matches({"http": [rule]}, partial(_is_for_any_host, hosts=hosts))
+        return {**spec, "http": rules} if rules else None
 
     def list_gateways(self, obj: Raw, host: str) -> set[str]:
         """Return the gateways of the matches for the host."""

@@ -2,14 +2,12 @@
 
 from __future__ import annotations
 
-from ingressctl.api.annotations.registry import KSERVE
 from ingressctl.api.refs import Raw
 from ingressctl.api.switches import Switch
 from ingressctl.core import findings
 from ingressctl.core.results.outcome import Event, Finding
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Reader, Snapshot
-from ingressctl.finding_codes import codes
 from ingressctl.sources import registry
 
 
@@ -23,17 +21,12 @@ def find_mistakes(obj: Raw, reader: Reader) -> tuple[Finding, ...]:
 
 def is_denied(mistake: Finding, reader: Reader) -> bool:
     """Return whether the webhook denies a request for a mistake, instead of warning about it."""
-    if not reader.is_enabled(Switch.REJECT_IGNORED_VISIBILITY):
-        return False
-    if reader.settings.controller.shares_admission:
-        # This label would close some hosts, and so seem to work.
-        is_other_label = mistake.code == codes.VISIBILITY_LABEL_FOR_OTHER_MODE
-        return is_other_label and mistake.refs[0].group_kind in KSERVE
-    return findings.get_level(mistake) == "error"
+    is_error = findings.get_level(mistake) == "error"
+    return is_error and reader.is_enabled(Switch.REJECT_IGNORED_VISIBILITY)
 
 
 def build_events(obj: Raw, snapshot: Snapshot, settings: Settings) -> tuple[Event, ...]:
-    """Return a Warning for the first mistake that leaves a stored object public."""
+    """Return a Warning for the first mistake in a stored object."""
     for mistake in find_mistakes(obj, Reader(snapshot, settings, providers={})):
         if findings.get_level(mistake) == "error":
             message = f"{findings.format_message(mistake)}; {findings.format_help(mistake)}"

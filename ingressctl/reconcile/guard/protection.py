@@ -121,7 +121,8 @@ class Protector:
         evidence = _drop_unprotected(self._gather_evidence(obj, step, old), step)
         upcoming, final = self._predict(obj, step, reconcile, now)
         removed = self._reader.find_removed(evidence, final)
-        if cluster_local.is_marked_private(obj) and self._has_public_hosts(step, evidence, old):
+        is_private = cluster_local.is_marked_private(obj) or step.served.visibility.is_private
+        if is_private and self._has_public_hosts(step, evidence, old):
             return self._protect_private(step, old, evidence, removed)
         if self._before is not None and recovery.is_pending(obj, final.outcome):
             removed |= recovery.find_removed_hosts(

@@ -21,21 +21,22 @@ def find_hosts(
     obj: Raw, step: ReconcileResult, evidence: HostEvidence, removed: set[str]
 ) -> set[str]:
     """Return the hosts of dropped components, tags and models."""
-    components = _find_hosts_of_dropped_components(obj, evidence, removed)
+    components = _find_hosts_of_dropped_components(obj, step, evidence, removed)
     tags = _find_dropped_tag_hosts(step, evidence, removed - components)
     return components | tags | _find_abandoned_model_host(obj, evidence)
 
 
 def _find_hosts_of_dropped_components(
-    obj: Raw, evidence: HostEvidence, names: set[str]
+    obj: Raw, step: ReconcileResult, evidence: HostEvidence, names: set[str]
 ) -> set[str]:
-    """Return the hosts of components that left the spec, which is the user's own edit.
+    """Return the hosts of components that left the spec or are private, as the user has asked.
 
     Such a host differs from another stored one only in the component's name. That name alone proves
     nothing, because the namespace or the domain may contain it.
     """
     spec, service = obj.get("spec") or {}, ref_of(obj).name
     dropped = [f"{service}-{part}" for part in OPTIONAL_COMPONENTS if not spec.get(part)]
+    dropped += step.served.visibility.private_backends
     stored = hosts.list_hosts(evidence.xds).union(*evidence.objects.values())
     return {
         name

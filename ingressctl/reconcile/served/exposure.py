@@ -116,7 +116,7 @@ def _is_forwarded_to_hop(obj: Raw, reader: Reader) -> bool:
 
 
 def _build_closed_spec(served: Served, obj: Raw, hosts: set[str], reader: Reader) -> Raw | None:
-    """Return the spec without the hosts and the private tags, or None if no host would be left."""
+    """Return the spec without the hosts, private backends and tags, or None if nothing is left."""
     route_format, visibility = get_format(obj, reader.providers), served.visibility
     spec = get_mapping(obj, "spec")
     if hosts:
@@ -124,6 +124,13 @@ def _build_closed_spec(served: Served, obj: Raw, hosts: set[str], reader: Reader
         if not remaining or not route_format.can_remove_hosts(obj, hosts):
             return None
         spec = route_format.remove_hosts(spec, hosts, remaining[0])
+    if visibility.private_backends and (public := list_public_hosts(obj, reader)):
+        remainder = route_format.remove_backends(
+            {**obj, "spec": spec}, visibility.private_backends, public
+        )
+        if remainder is None:
+            return None
+        spec = remainder
     if not visibility.private_tags:
         return spec
     rewritten = {backend.rewritten_host for backend in route_format.list_backends(obj)}

@@ -1,8 +1,8 @@
-"""Give a service that Ingress annotations protect no new route where they would be ignored.
+"""Give a service that Ingress annotations protect no route where they would be ignored.
 
 The service keeps its Ingress and that Ingress's class until it has keys, or its owner waives the
-annotations. A route that already exists is only reported, so that an upgrade withdraws none. An
-annotation that is merely not known to be harmless holds back a move, but no new service.
+annotations. A route that already serves it without them is closed. An annotation that is merely not
+known to be harmless holds back a move, but closes nothing. `privacy_signs` covers Knative mode.
 """
 
 from __future__ import annotations
@@ -14,6 +14,7 @@ from ingressctl.api import gateway_features
 from ingressctl.api.annotations import keys
 from ingressctl.api.annotations.registry import KSERVE
 from ingressctl.api.kserve import configmaps
+from ingressctl.api.kserve.inferenceservices import FieldTypeError
 from ingressctl.api.records import replace
 from ingressctl.api.refs import (
     INGRESS_CLASS_ANNOTATION,
@@ -24,7 +25,9 @@ from ingressctl.api.refs import (
     owner_of,
     ref_of,
 )
+from ingressctl.api.switches import Switch
 from ingressctl.core import findings
+from ingressctl.core.access import controller_annotations
 from ingressctl.core.extensions import get_format
 from ingressctl.core.kinds import HTTP_ROUTE, INGRESS
 from ingressctl.core.model import GatewayRef, Route
@@ -34,7 +37,7 @@ from ingressctl.core.snapshot import Reader
 from ingressctl.core.status import route_record, stored_routes
 from ingressctl.finding_codes import codes
 from ingressctl.providers.gateway_api import implementations
-from ingressctl.providers.ingress import controller_annotations, emit, read
+from ingressctl.providers.ingress import emit, read
 from ingressctl.reconcile.served import access
 from ingressctl.reconcile.served.state import RefusedMove, Served
 from ingressctl.sources import registry
@@ -43,14 +46,38 @@ from ingressctl.sources import registry
 def restrict(served: Served, reader: Reader) -> Served:
     """Keep the owner away from a gateway that would not enforce its annotations."""
     obj = served.obj
-    if not served.outcome.routes or served.is_protected:
+    if served.is_restricted or kind_of(obj) not in KSERVE:
         return served
     ingress = _find_ingress(obj, reader)
     present = (*annotations_of(obj), *annotations_of(ingress or {}), *_load_shared(reader))
     if not any(map(controller_annotations.is_foreign_key, map(str, present))):  # the common case
         return served
-    is_affected = kind_of(obj) in KSERVE and served.is_exposed
-    return _enforce(served, ingress, reader) if is_affected else served
+    return _enforce(served, ingress, reader) if served.is_exposed else _close_kept(served, reader)
+
+
+def _close_kept(served: Served, reader: Reader) -> Served:
+    """Close the routes of a paused or unready owner, if none of their gateways reads its keys."""
+    obj = served.obj
+    keys_found = controller_annotations.list_protective(collect_annotations(obj, reader))
+    protective = [key for key in keys_found if key not in _list_waived(obj, keys_found, reader)]
+    if not (protective and _can_close(obj, reader)):
+        return served
+    exposed = list_exposed(obj, reader)
+    is_public = exposed or any(route.is_exposed for route in served.proxied)
+    if not is_public or any(_may_read(route, protective, reader) for route in exposed):
+        return served
+    return _close(served, protective)
+
+
+def _close(served: Served, protections: list[str]) -> Served:
+    closed = withhold(served, protections, keys.WAIVE_INGRESS_PROTECTION, stays_with="")
+    return replace(closed, is_withdrawn=True)
+
+
+def _can_close(obj: Raw, reader: Reader) -> bool:
+    with suppress(configmaps.ConfigError, FieldTypeError):
+        return reader.is_enabled(Switch.CLOSE_UNPROTECTED_HOSTS) and _is_published_here(obj, reader)
+    return False
 
 
 def _enforce(served: Served, ingress: Raw | None, reader: Reader) -> Served:
@@ -64,6 +91,8 @@ def _enforce(served: Served, ingress: Raw | None, reader: Reader) -> Served:
     ]
     must_withhold = enforcing == exposed if exposed else bool(protective)
     if not (must_withhold and can_withhold(served.obj, reader)):
+        if protective and _can_close(served.obj, reader):
+            return _close(served, names)
         return warn(served, _report(codes.PROTECTION_NOT_ENFORCED, served, names))
 
     waiver = keys.WAIVE_INGRESS_PROTECTION
@@ -169,14 +198,15 @@ def _is_read_at_gateway(
 def _may_enforce(route: Raw, ignored: list[str], served: Served, reader: Reader) -> bool:
     """Return whether the gateway of a stored route may read what the desired gateway ignores."""
     kind = kind_of(route)
-    if kind == INGRESS:
-        controller = read.find_controller(route, reader)
-        return any(
-            controller_annotations.is_read_by(key, controller) is not False for key in ignored
-        )
-    if kind in reader.providers[served.outcome.provider].kinds:
-        return False
-    return any(controller_annotations.may_apply_to(key, (kind,)) for key in ignored)
+    is_desired_kind = kind != INGRESS and kind in reader.providers[served.outcome.provider].kinds
+    return not is_desired_kind and _may_read(route, ignored, reader)
+
+
+def _may_read(route: Raw, names: list[str], reader: Reader) -> bool:
+    if kind_of(route) != INGRESS:
+        return any(controller_annotations.may_apply_to(key, (kind_of(route),)) for key in names)
+    controller = read.find_controller(route, reader)
+    return any(controller_annotations.is_read_by(key, controller) is not False for key in names)
 
 
 def can_withhold(obj: Raw, reader: Reader) -> bool:
@@ -238,6 +268,8 @@ def _set_class(route: Route, name: str) -> Route:
 def _report(code: str, served: Served, ignored: list[str], **arguments: str) -> Finding:
     name = _get_entry(served, "class")
     gateway = f"ingress class {name}" if name else f"provider {served.outcome.provider}"
+    if not served.outcome.provider:  # only stored routes are left
+        gateway = "its gateway"
     return Finding.of(
         code, ref_of(served.obj), gateway=gateway, annotations=", ".join(ignored), **arguments
     )

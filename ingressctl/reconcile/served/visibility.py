@@ -12,14 +12,16 @@ from ingressctl.api.formats.merge_patch import apply_merge_patch
 from ingressctl.api.kserve.inferenceservices import CLUSTER_LOCAL, KNATIVE_VISIBILITY
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, owner_of, ref_of, version_of
+from ingressctl.core import findings
 from ingressctl.core.control_annotations import is_paused
 from ingressctl.core.kinds import KNATIVE_SERVICE
 from ingressctl.core.model import HostGroup, RewriteHost, Route, Rule
-from ingressctl.core.results.outcome import Child, Outcome, Patch
-from ingressctl.core.route_format import is_tag_match
+from ingressctl.core.results.outcome import Child, Event, Finding, Outcome, Patch
+from ingressctl.core.route_format import is_tag_match, leads_to_any
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source import cluster_local
-from ingressctl.core.source.visibility import PUBLIC, Visibility
+from ingressctl.core.source.visibility import PUBLIC, WITHHELD_REASON, Visibility
+from ingressctl.core.status import conditions, stored_routes
 from ingressctl.reconcile.served.state import Served
 
 _PRIVATE = {"metadata": {"labels": {KNATIVE_VISIBILITY: CLUSTER_LOCAL}}}
@@ -40,6 +42,8 @@ def restrict(served: Served, reader: Reader) -> Served:
         outcome = _label_children(obj, outcome, visibility.private_children, reader)
     if visibility.is_private:
         outcome = replace(outcome, keep=replace(outcome.keep, remove_public=True))
+    if visibility.is_private and visibility.reason:
+        outcome = _report(outcome, visibility.reason)
     served = replace(served, outcome=outcome, visibility=visibility)
 
     if served.outcome.keep.remove_public or cluster_local.is_marked_private(obj):
@@ -54,6 +58,24 @@ def make_private(obj: Raw, outcome: Outcome, reader: Reader) -> Outcome:
     refs = (*map(ref_of, reader.owned(owner_of(obj))), *(child.ref for child in outcome.children))
     services = {ref for ref in refs if ref.group_kind == KNATIVE_SERVICE}
     return _label_children(obj, outcome, services, reader)
+
+
+def _report(outcome: Outcome, reason: Finding) -> Outcome:
+    """Say why an object without the label is private. It stays Ready, since pods can call it."""
+    text = f"{findings.format_message(reason)}; {findings.format_help(reason)}"
+    outcome = replace(outcome, findings=(*outcome.findings, reason))
+    if findings.get_level(reason) != "error":  # an error has the Event `VisibilityIgnored`
+        outcome = replace(
+            outcome, events=(*outcome.events, Event("Warning", WITHHELD_REASON, text))
+        )
+    status, kind = outcome.status, outcome.ready_condition
+    if status is None or conditions.get_status(status, kind) != "True":
+        return outcome
+    explained = [
+        {**item, "reason": WITHHELD_REASON, "message": text} if item["type"] == kind else item
+        for item in status["conditions"]
+    ]
+    return replace(outcome, status={**status, "conditions": explained})
 
 
 def _label_children(obj: Raw, outcome: Outcome, refs: Set[Ref], reader: Reader) -> Outcome:
@@ -107,9 +129,16 @@ def _restrict_group(group: HostGroup, visibility: Visibility) -> HostGroup:
     hosts, rules = group.hosts, group.rules
     if group.has_public_entry:
         hosts = tuple(host for host in hosts if not visibility.is_host_private(host.name))
+    if group.has_public_entry and visibility.private_backends:
+        rules = tuple(rule for rule in rules if not _has_private_backend(rule, visibility))
+        hosts = hosts if rules else ()
     if group.has_public_entry or visibility.has_forwarded_requests:
         rules = tuple(rule for rule in rules if not _selects_private_tag(rule, visibility))
     return replace(group, hosts=hosts, rules=rules)
+
+
+def _has_private_backend(rule: Rule, visibility: Visibility) -> bool:
+    return leads_to_any(stored_routes.iter_rule_backends(rule, (), ""), visibility.private_backends)
 
 
 def _selects_private_tag(rule: Rule, visibility: Visibility) -> bool:

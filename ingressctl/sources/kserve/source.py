@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING, Any
 from ingressctl.api.kserve import inferencegraphs, inferenceservices
 from ingressctl.api.kserve.configmaps import ConfigError
 from ingressctl.api.kserve.rollouts import read_progress
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, kind_of
 from ingressctl.core.access import protection
 from ingressctl.core.deferred import DeferredModule
@@ -66,6 +67,7 @@ if TYPE_CHECKING:
     from ingressctl.sources.kserve.canary_edits import actions as canary_actions
     from ingressctl.sources.kserve.common import additional_hosts, model_host_route
     from ingressctl.sources.kserve.inferencegraph import claims as graph_claims
+    from ingressctl.sources.kserve.inferencegraph import privacy as graph_privacy
     from ingressctl.sources.kserve.inferencegraph import reconcile as graph_reconcile
     from ingressctl.sources.kserve.inferenceservice import last_applied, stock_servers
     from ingressctl.sources.kserve.pods import mutator, pod_health
@@ -78,6 +80,7 @@ else:
     additional_hosts = DeferredModule("ingressctl.sources.kserve.common.additional_hosts")
     model_host_route = DeferredModule("ingressctl.sources.kserve.common.model_host_route")
     graph_claims = DeferredModule("ingressctl.sources.kserve.inferencegraph.claims")
+    graph_privacy = DeferredModule("ingressctl.sources.kserve.inferencegraph.privacy")
     graph_reconcile = DeferredModule("ingressctl.sources.kserve.inferencegraph.reconcile")
     last_applied = DeferredModule("ingressctl.sources.kserve.inferenceservice.last_applied")
     stock_servers = DeferredModule("ingressctl.sources.kserve.inferenceservice.stock_servers")
@@ -312,7 +315,7 @@ INFERENCE_GRAPH = Source(
         list_gateways=_list_gateways,
         find_current=additional_hosts.find_current_hosts,
     ),
-    restrictions=_RESTRICTIONS,
+    restrictions=replace(_RESTRICTIONS, find_visibility=graph_privacy.find_visibility),
     admission=Admission(
         find_implementations=_find_implementations,
         rules={inferencegraphs.KIND: admission.admit},

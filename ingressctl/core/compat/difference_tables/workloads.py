@@ -19,6 +19,13 @@ DIFFERENCES = (
         "A mistake in a label must not publish a private model.",
     ),
     Difference(
+        (Switch.CLOSE_UNPROTECTED_HOSTS,),
+        "A host is public unless its own object has the right label, whatever it leads to.",
+        "A mistaken label, an authentication annotation that nothing enforces, or a graph's "
+        "private step closes the host. A private explainer answers at no public host.",
+        "An owner who asks for privacy must not get a public model.",
+    ),
+    Difference(
         (Switch.REJECT_TWO_IMPLEMENTATIONS,),
         "A framework field such as sklearn overwrites the model field.",
         "A predictor with both a framework field and model is rejected.",

@@ -10,14 +10,14 @@ from collections.abc import Iterator
 
 from ingressctl.api.annotations.registry import KSERVE
 from ingressctl.api.refs import Raw, kind_of
-from ingressctl.core.access import policy
+from ingressctl.core.access import controller_annotations, policy
 from ingressctl.core.extensions import get_format
 from ingressctl.core.kinds import HTTP_ROUTE, INGRESS, OPENSHIFT_ROUTE
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.checks import CheckContext, ResultView
 from ingressctl.finding_codes import codes
-from ingressctl.providers.ingress import controller_annotations, read
+from ingressctl.providers.ingress import read
 from ingressctl.reconcile.served import ingress_protections
 
 _DNS_TARGETS = ("external-dns.kubernetes.io/target", "external-dns.alpha.kubernetes.io/target")

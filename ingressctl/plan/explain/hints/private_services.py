@@ -15,14 +15,16 @@ from ingressctl.api.kserve.inferenceservices import (
 )
 from ingressctl.api.refs import Raw, Ref, kind_of, labels_of, ref_of
 from ingressctl.api.switches import Switch
-from ingressctl.core import naming
+from ingressctl.core import findings, naming
 from ingressctl.core.kinds import KNATIVE_SERVICE, OPENSHIFT_ROUTE
 from ingressctl.core.snapshot import Reader
+from ingressctl.core.source import privacy_signs
 from ingressctl.core.source.checks import get_spec
 from ingressctl.core.table import Request
 from ingressctl.plan.explain.hints import addressees
 from ingressctl.plan.explain.hints.hint import Hint
 from ingressctl.plan.simulate import openshift_ai
+from ingressctl.sources import registry
 from ingressctl.sources.kserve.common import configuration
 
 
@@ -32,13 +34,26 @@ def explain(obj: Raw, request: Request, reader: Reader) -> Hint | None:
         return _explain_openshift_route(ref_of(obj), reader)
     found = next(_iter_reasons(obj, request, reader), None)
     if found is None:
-        return None
+        return _explain_withheld(obj, request, reader)
     cause = f"{ref_of(obj)} is cluster-local, so no public gateway serves it: {found.cause}"
     fix = f"{found.fix} to publish it"
     if address := _find_address(obj, reader):
         url = address + addressees.get_api_path(request)
         fix = f"call {url} from inside the cluster, or {fix}"
     return Hint(cause, fix)
+
+
+def _explain_withheld(obj: Raw, request: Request, reader: Reader) -> Hint | None:
+    """Return why an object without the label is treated as a private one, if it is."""
+    visibility = registry.find_visibility(obj, reader)
+    if not visibility.is_private or visibility.reason is None:
+        return None
+    reason, fix = visibility.reason, findings.format_help(visibility.reason)
+    if address := _find_address(obj, reader):
+        fix = f"call {address}{addressees.get_api_path(request)} from inside the cluster, or {fix}"
+    return Hint(
+        f"{ref_of(obj)} is not published: {findings.format_message(reason)} ({reason.code})", fix
+    )
 
 
 def explain_wrong_address(obj: Raw, request: Request, reader: Reader) -> Hint | None:
@@ -79,8 +94,11 @@ def _iter_reasons(obj: Raw, request: Request, reader: Reader) -> Iterator[Hint]:
         yield Hint(f"it has the label {label}: {CLUSTER_LOCAL}", "remove the label")
     if addressees.is_standard(obj):
         yield from _iter_standard_settings(reader)
-        return
     component = _select_component(obj, request)
+    if addressees.is_standard(obj) and not (
+        component == "explainer" and privacy_signs.has_private_explainer(obj, reader)
+    ):
+        return
     own_labels = get_mapping(obj, "spec", component, "labels")
     if label := _find_label(own_labels, obj, reader):
         yield Hint(f"spec.{component}.labels has {label}: {CLUSTER_LOCAL}", "remove the label")

@@ -17,6 +17,7 @@ from ingressctl.core.source.checks import CheckContext
 from ingressctl.core.source.cluster_local import (
     has_knative_local_label,
     has_private_parent,
+    is_marked_exposed,
     is_marked_private,
 )
 from ingressctl.core.status import private_tags
@@ -83,7 +84,7 @@ def check(
     # One finding stands for all the listeners and paths of a host, so the open ones go first.
     for point in sorted(survey.points, key=lambda point: not point.is_anonymous):
         way = (point.publisher, point.service, point.request and point.request.host)
-        if way in reported:
+        if way in reported or _is_intended(point, reader):
             continue
         if point.publisher == point.service:
             if may_stay_open and _is_private(point.service, reader):
@@ -103,6 +104,14 @@ def check(
             urls=_list_urls(own_urls[service], reader.get(service)),
             remedy=_suggest_closing(service, reader),
         )
+
+
+def _is_intended(point: EntryPoint, reader: Reader) -> bool:
+    """Return whether the way leads through a graph that its owner has labeled `exposed`."""
+    graphs = (reader.get(ref) or {} for ref in point.graphs if ref != point.service)
+    return any(
+        is_marked_exposed(graph) and not is_restricted(ref_of(graph), reader) for graph in graphs
+    )
 
 
 def _list_urls(addresses: set[str], owner: Raw | None) -> str:

@@ -14,6 +14,7 @@ from ingressctl.api.formats.spelling import format_list
 from ingressctl.api.kserve import configmaps
 from ingressctl.api.refs import Ref, annotations_of
 from ingressctl.core import remedies
+from ingressctl.core.access import controller_annotations
 from ingressctl.core.extensions import get_format
 from ingressctl.core.kinds import INGRESS
 from ingressctl.core.model import Redirect
@@ -23,7 +24,7 @@ from ingressctl.finding_codes import codes
 from ingressctl.plan.traffic import probes
 from ingressctl.plan.traffic.model import Destination, TrafficChange
 from ingressctl.plan.traffic.routing_state import RoutingState
-from ingressctl.providers.ingress import controller_annotations, controller_settings
+from ingressctl.providers.ingress import controller_settings
 
 MAX_LISTED = 3
 _HTTPS, _REDIRECT = "HTTPS", "the redirect to HTTPS"

@@ -8,9 +8,9 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from ingressctl.api.knative import ingresses
+from ingressctl.api.knative import ingresses, keys
 from ingressctl.api.records import replace
-from ingressctl.api.refs import Raw, Ref, ref_of
+from ingressctl.api.refs import Raw, Ref, kind_of, labels_of, ref_of
 from ingressctl.api.switches import Switch
 from ingressctl.core.access import policy
 from ingressctl.core.access.protection import Protection
@@ -18,6 +18,7 @@ from ingressctl.core.model import Access
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.route_format import Backend
 from ingressctl.core.snapshot import Reader
+from ingressctl.core.source import privacy_signs
 from ingressctl.core.status import route_record
 from ingressctl.extensions import enforceability
 from ingressctl.extensions.kingress import adapter_registry
@@ -30,7 +31,8 @@ def find_protection(obj: Raw, retained: Iterable[Backend], reader: Reader) -> Pr
     search = BackendSearch(obj, reader)
     search.run(retained)
     access = _combine(_list_policies(search)) or _read_orphaned(obj, search)
-    return Protection(access, _find_exposure(ref_of(obj), search, reader))
+    obstacle = _find_exposure(ref_of(obj), search, reader)
+    return Protection(access, obstacle or _find_ignored_authentication(obj, search, reader))
 
 
 def find_foreign_obstacle(ingress: Raw, reader: Reader) -> Finding | None:
@@ -102,6 +104,19 @@ def _find_exposure(ref: Ref, search: BackendSearch, reader: Reader) -> Finding |
         return None
     text = search.unbounded or f"it leads to {min(search.private)}, which is cluster-local"
     return Finding.of(codes.FOREIGN_BACKEND_EXPOSED, ref, difference=switch, text=text)
+
+
+def _find_ignored_authentication(obj: Raw, search: BackendSearch, reader: Reader) -> Finding | None:
+    """A DomainMapping publishes a private service on purpose, but keeps its authentication."""
+    is_own = kind_of(obj) != ingresses.KIND or keys.ROUTE in labels_of(obj)
+    if is_own or not reader.is_enabled(Switch.CLOSE_UNPROTECTED_HOSTS):
+        return None  # the service's own hosts are closed as those of a private one
+    reached = (holder for lineage in search.reached.values() for holder in lineage.values())
+    for holder in reached:
+        if privacy_signs.find_ignored_authentication(holder, reader):
+            code = codes.BACKEND_AUTHENTICATION_IGNORED
+            return Finding.of(code, ref_of(obj), ref_of(holder), backend=str(ref_of(holder)))
+    return None
 
 
 def _rank(access: Access) -> tuple[bool, int, Ref]:

@@ -18,6 +18,7 @@ from ingressctl.core.control_annotations import is_paused
 from ingressctl.core.kinds import DEPLOYMENT, KNATIVE_SERVICE, SERVICE
 from ingressctl.core.route_format import Backend, parse_service
 from ingressctl.core.snapshot import Reader
+from ingressctl.core.source import privacy_signs
 from ingressctl.core.source.cluster_local import is_marked_private
 from ingressctl.core.status import stored_routes
 from ingressctl.extensions.kingress import adapter_registry, classes, routes
@@ -180,7 +181,9 @@ class BackendSearch:
             self.reached[ref] = self._find_lineage(ref)
         lineage = self.reached[ref]
         if ref.namespace != self._ref.namespace:
-            for parent in (parent for parent, obj in lineage.items() if _is_private(obj)):
+            for parent in (
+                parent for parent, obj in lineage.items() if _is_private(obj, self._reader)
+            ):
                 self._report_private(parent)
         return lineage.get(ref)
 
@@ -212,7 +215,9 @@ class BackendSearch:
         return self._reader.get_manifest(ref)
 
 
-def _is_private(obj: Raw) -> bool:
+def _is_private(obj: Raw, reader: Reader) -> bool:
+    if kind_of(obj) in route_labels.BY_KIND and privacy_signs.find(obj, reader):
+        return True
     rules = ingresses.parse_rules(obj) if kind_of(obj) == ingresses.KIND else ()
     return is_marked_private(obj) or (bool(rules) and all(rule.is_local for rule in rules))
 

@@ -20,8 +20,9 @@ from ingressctl.api.refs import Raw, Ref, labels_of, ref_of
 from ingressctl.api.switches import Switch
 from ingressctl.core.control_annotations import is_paused
 from ingressctl.core.snapshot import Reader
-from ingressctl.core.source import cluster_local
+from ingressctl.core.source import cluster_local, privacy_signs
 from ingressctl.core.status import private_tags
+from ingressctl.extensions.graph_privacy import publication
 from ingressctl.extensions.serving.resources import KSERVICE, ROUTE, SERVICE
 
 TAG_HEADER = "Knative-Serving-Tag"
@@ -36,9 +37,18 @@ def inherits_privacy(ingress: Raw, reader: Reader) -> bool:
         parent = Ref(*KSERVICE.identity, namespace, labels[keys.SERVICE])
     else:
         parent = Ref(*ROUTE.identity, namespace, labels[keys.ROUTE])
-    if cluster_local.has_knative_local_label(reader.get_manifest(parent) or {}):
+    if has_own_privacy(reader.get_manifest(parent) or {}, reader):
         return True
-    return cluster_local.has_private_parent(ingress, reader)
+    return publication.has_private_parent(ingress, reader)
+
+
+def has_own_privacy(obj: Raw, reader: Reader) -> bool:
+    """Return whether a Knative Service or Route has the label, or a user gave it a mistaken one."""
+    if cluster_local.has_knative_local_label(obj):
+        return True
+    if not obj or route_labels.find_owner(obj) or not cluster_local.reads_parents(reader):
+        return False
+    return privacy_signs.has_knative_sign(obj, reader)
 
 
 def remove(
@@ -106,13 +116,19 @@ def is_placeholder_private(obj: Raw, name: str, reader: Reader) -> bool:
     """
     ref = ref_of(obj)
     placeholder = reader.get(Ref(*SERVICE.identity, ref.namespace, name))
+    # It is deleted with its tag, so the InferenceService remembers that it was private.
+    parent = route_labels.find_owner(obj)
     if placeholder is None:
-        # It is deleted with its tag, so the InferenceService remembers that it was private.
-        parent = route_labels.find_owner(obj)
         return parent is not None and name in private_tags.read(reader.get(parent) or {})
     route_name = labels_of(obj).get(keys.ROUTE) if ref.group_kind == ingresses.KIND else ref.name
     labels = labels_of(placeholder)
-    return labels.get(keys.ROUTE) == route_name and bool(labels.get(keys.VISIBILITY))
+    if labels.get(keys.ROUTE) != route_name:
+        return False
+    if labels.get(keys.VISIBILITY):
+        return True
+    if parent is None or name == route_name or reader.settings.replaces_serving:
+        return False
+    return private_tags.has_lost_label(reader.get(parent) or {}, placeholder)
 
 
 def _has_private_placeholder(ingress: Raw, rule: Rule, reader: Reader) -> bool:

@@ -32,12 +32,12 @@ from ingressctl.core.deferred import DeferredModule
 from ingressctl.core.kinds import CONFIG_MAP, Resource
 from ingressctl.core.results.outcome import Finding, Outcome
 from ingressctl.core.snapshot import Reader, Snapshot
-from ingressctl.core.source import cluster_local
+from ingressctl.extensions.graph_privacy import publication
 from ingressctl.extensions.kingress import adapter_registry, classes
 from ingressctl.extensions.kingress.adapter import Adapter, Translation, TranslationError
 from ingressctl.extensions.serving import resources
 from ingressctl.extensions.serving.resources import KINGRESS, REVISION, ROUTE, SERVICE
-from ingressctl.sources.knative.common import child_ingress
+from ingressctl.sources.knative.common import child_ingress, private_rules
 from ingressctl.sources.knative.common.resolution import TrafficTarget
 from ingressctl.sources.knative.domain_mapping import claims, reference
 from ingressctl.sources.knative.domain_mapping import reconcile as mapping_reconciler
@@ -230,7 +230,10 @@ def _build_route(service: Raw, targets: Iterable[TrafficTarget], reader: Reader)
     stored_route = controller_of(stored_ingress) or {}
     labels = {**labels_of(service), keys.SERVICE: ref.name}
     # As the network layer, ingressctl also reads the labels that KServe does not pass on.
-    if is_served(service, reader) and cluster_local.has_private_parent(service, reader):
+    if is_served(service, reader) and (
+        private_rules.has_own_privacy(service, reader)
+        or publication.has_private_parent(service, reader)
+    ):
         labels[keys.VISIBILITY] = CLUSTER_LOCAL
     route["metadata"] |= {
         # Certificates and their Secrets are named after the UID.

@@ -13,10 +13,10 @@ from ingressctl.api.observed_generation import is_observed
 from ingressctl.api.refs import Raw, Ref, annotations_of, labels_of, ref_of
 from ingressctl.core.kinds import Resource
 from ingressctl.core.snapshot import Reader
-from ingressctl.core.source import cluster_local
 from ingressctl.core.source.visibility import PUBLIC, Visibility
+from ingressctl.extensions.graph_privacy import publication
 from ingressctl.extensions.serving.resources import CONFIGURATION, ROUTE
-from ingressctl.sources.knative.common import labeler
+from ingressctl.sources.knative.common import labeler, private_rules
 from ingressctl.sources.knative.common.reconciliation import Reconciliation
 from ingressctl.sources.knative.configuration import templates
 
@@ -56,8 +56,8 @@ def sync_route(state: Reconciliation) -> Raw | None:
 
 def find_visibility(service: Raw, reader: Reader) -> Visibility:
     """A private Service has a private Route, or private routes if Envoy serves it directly."""
-    is_labeled = cluster_local.has_knative_local_label(service)
-    if not (is_labeled or cluster_local.has_private_parent(service, reader)):
+    is_labeled = private_rules.has_own_privacy(service, reader)
+    if not (is_labeled or publication.has_private_parent(service, reader)):
         return PUBLIC
     if not reader.settings.replaces_serving:
         return Visibility(is_private=True, public_hosts=frozenset())

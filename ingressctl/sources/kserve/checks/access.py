@@ -7,19 +7,20 @@ from itertools import islice
 
 from ingressctl.api import limits
 from ingressctl.api.access import settings
-from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.kserve import inferencegraphs, inferenceservices
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, format_annotation_path, ref_of
+from ingressctl.api.switches import Switch
 from ingressctl.core import remedies
 from ingressctl.core.access import policy
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader
+from ingressctl.core.source import privacy_signs
 from ingressctl.core.source.cluster_local import is_marked_private
-from ingressctl.core.status import route_status
+from ingressctl.extensions.graph_privacy import callees, publication
 from ingressctl.finding_codes import codes
 from ingressctl.sources.kserve.checks.context import KServeContext
-from ingressctl.sources.kserve.inferencegraph import callees, publication
+from ingressctl.sources.kserve.inferencegraph import privacy
 
 _MAX_CALLERS = 100
 
@@ -34,36 +35,48 @@ def check(context: KServeContext) -> Iterator[Finding]:
 
 def check_ignored_annotations(obj: Raw, reader: Reader) -> Iterator[Finding]:
     """Report annotations that look as if they required authentication."""
-    is_managed = reader.settings.manages_workloads
-    is_enabled = inferenceservices.is_openshift_auth_requested(obj)
-    if is_managed and is_enabled and not policy.requires_credentials(obj):
-        path = format_annotation_path(inferenceservices.OPENSHIFT_AUTH_ANNOTATION)
-        yield Finding.of(codes.ENABLE_AUTH_HAS_NO_EFFECT, ref_of(obj), path=path)
+    is_closed = reader.is_enabled(Switch.CLOSE_UNPROTECTED_HOSTS)
+    found = privacy_signs.find_ignored_authentication(obj, reader)
+    if (
+        found
+        and found.code == codes.ENABLE_AUTH_HAS_NO_EFFECT
+        and (is_closed or reader.settings.manages_workloads)
+    ):
+        yield found
 
 
 def check_references(obj: Raw, reader: Reader) -> Iterator[Finding]:
-    """Report the protected services that an open graph calls, or the open graphs that call one."""
+    """Report a graph that calls a restricted service, or the graphs that call such a service."""
     ref = ref_of(obj)
-    if not policy.requires_credentials(obj):
-        yield from _check_graph(obj, reader) if ref.group_kind == inferencegraphs.KIND else ()
-        return
+    if ref.group_kind == inferencegraphs.KIND:
+        yield from _review_graph(obj, reader)
     updated = reader.over([obj])
-    for graph in reader.list(inferencegraphs.KIND, ref.namespace)[:_MAX_CALLERS]:
-        if ref_of(graph) != ref and not limits.find_violation(graph):
-            calls = (finding for finding in _check_graph(graph, updated) if ref in finding.refs)
+    is_restricted = policy.requires_credentials(obj) or is_marked_private(obj)
+    for graph in (
+        reader.list(inferencegraphs.KIND, ref.namespace)[:_MAX_CALLERS] if is_restricted else ()
+    ):
+        if ref_of(graph) != ref:
+            calls = (finding for finding in _review_graph(graph, updated) if ref in finding.refs)
             yield from (replace(finding, path="") for finding in islice(calls, 1))
 
 
+def _review_graph(graph: Raw, reader: Reader) -> Iterator[Finding]:
+    if obstacle := privacy.find_obstacle(graph, reader):
+        yield obstacle
+    yield from _check_graph(graph, reader)
+
+
 def _check_graph(graph: Raw, reader: Reader) -> Iterator[Finding]:
-    """A router calls its steps inside the cluster, where they need no credentials."""
-    if is_marked_private(graph) or policy.requires_credentials(graph):
+    """Report a graph that stays open, although it calls a service that needs credentials."""
+    if publication.is_decided(graph, reader) or privacy.find_visibility(graph, reader).is_private:
         return
-    if _is_unpublished(graph, reader):
-        return
-    ref, protected = ref_of(graph), dict[str, Ref]()
-    for path, called in callees.iter_called(graph, reader):
-        if policy.requires_credentials(called):
-            protected.setdefault(path, ref_of(called))
+    ref = ref_of(graph)
+    calls = {} if limits.find_violation(graph) else callees.list_calls(graph)
+    protected: dict[str, Ref] = {}
+    for call, path in calls.items():
+        for callee in callees.resolve(call, reader):
+            if policy.requires_credentials(callee.obj):
+                protected.setdefault(path, ref_of(callee.obj))
     for path, target in protected.items():
         code = codes.GRAPH_CALLS_PROTECTED_SERVICE
         remedy = remedies.offer(
@@ -72,12 +85,6 @@ def _check_graph(graph: Raw, reader: Reader) -> Iterator[Finding]:
         yield Finding.of(
             code, ref, target, path=path, graph=str(ref), target=str(target), remedy=remedy
         )
-
-
-def _is_unpublished(graph: Raw, reader: Reader) -> bool:
-    annotations = get_mapping(graph, "status", "annotations")
-    is_marked = route_status.UNPUBLISHED_ANNOTATION in annotations
-    return is_marked and publication.find_obstacle(graph, reader) is not None
 
 
 def _check_in_cluster(obj: Raw, context: KServeContext) -> Iterator[Finding]:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from contextlib import suppress
 
 from ingressctl.api.kserve import configmaps, inferencegraphs
@@ -18,12 +18,13 @@ from ingressctl.api.switches import Switch
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source import visibility_mistakes
+from ingressctl.core.source.cluster_local import has_any_local_label
 from ingressctl.core.source.visibility_mistakes import LabeledObject
 from ingressctl.extensions import enforceability
 from ingressctl.sources.kserve.checks import access, internal_domain
 from ingressctl.sources.kserve.checks.context import KServeContext
 from ingressctl.sources.kserve.common import configuration, deployment_modes
-from ingressctl.sources.kserve.inferencegraph import view
+from ingressctl.sources.kserve.inferencegraph import privacy, view
 from ingressctl.sources.kserve.inferencegraph.scope import resolve_mode
 from ingressctl.sources.kserve.inferenceservice import views
 
@@ -65,6 +66,8 @@ def check_graph(obj: Raw, reader: Reader) -> Iterator[Finding]:
     except (FieldTypeError, configmaps.ConfigError):
         return  # reported by the reconciler
     yield from access.check_ignored_annotations(obj, reader)
+    if open_host := privacy.find_open_host(obj, reader):
+        yield open_host
     is_managed = mode == "Standard" or "workloads" in reader.settings.write
     is_managed = is_managed or reader.settings.controller.follows_workloads
     if mode != "Standard" or reader.is_enabled(Switch.GRAPH_CREATE_ROUTE):
@@ -73,16 +76,25 @@ def check_graph(obj: Raw, reader: Reader) -> Iterator[Finding]:
 
 
 def _check_labels(service: InferenceService, mode: str, reader: Reader) -> Iterator[Finding]:
-    """In Knative mode, Knative's label on a component makes its Knative Service private."""
     components = (
         f"spec.{name}"
         for name, component in service.components
-        if mode != "Knative" or (component.labels or {}).get(KNATIVE_VISIBILITY) != CLUSTER_LOCAL
+        if not _has_effective_label(name, component.labels or {}, mode, reader)
     )
     canaries = (f"spec.canary[{index}].predictor" for index in range(len(service.canaries)))
     both = _honors_both_labels(service.raw, mode, reader)
     subject = LabeledObject(service.raw, _select_key(mode), both, (*components, *canaries))
     return visibility_mistakes.find(subject, reader)
+
+
+def _has_effective_label(
+    component: str, labels: Mapping[str, str], mode: str, reader: Reader
+) -> bool:
+    """Any component can be private in Knative mode, but only the explainer in Standard mode."""
+    if mode == "Knative":
+        return labels.get(KNATIVE_VISIBILITY) == CLUSTER_LOCAL
+    is_closed = component == "explainer" and reader.is_enabled(Switch.CLOSE_UNPROTECTED_HOSTS)
+    return is_closed and has_any_local_label(labels)
 
 
 def _honors_both_labels(obj: Raw, mode: str, reader: Reader) -> bool:

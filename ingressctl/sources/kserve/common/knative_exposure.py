@@ -21,7 +21,7 @@ from ingressctl.core.kinds import KNATIVE_SERVICE
 from ingressctl.core.results.outcome import Outcome
 from ingressctl.core.routing import knative_hosts
 from ingressctl.core.snapshot import Reader
-from ingressctl.core.source import cluster_local
+from ingressctl.core.source import cluster_local, privacy_signs
 from ingressctl.core.status import conditions
 from ingressctl.extensions import enforceability
 
@@ -30,7 +30,9 @@ REASON = "VisibilityNotEnforced"
 
 def report(obj: Raw, outcome: Outcome, reader: Reader) -> Outcome:
     """Make a private owner unready while Knative publishes one of its Services."""
-    if not (reader.settings.controller.follows_workloads and cluster_local.is_marked_private(obj)):
+    if not reader.settings.controller.follows_workloads:
+        return outcome
+    if not (cluster_local.is_marked_private(obj) or privacy_signs.find(obj, reader)):
         return outcome
     if outcome.status is None or not outcome.ready_condition:
         return outcome

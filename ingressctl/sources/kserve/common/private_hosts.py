@@ -8,16 +8,17 @@ from __future__ import annotations
 
 from collections.abc import Container, Iterator
 
-from ingressctl.api.formats.mappings import list_items
+from ingressctl.api.formats.mappings import get_mapping, list_items
+from ingressctl.api.kserve.inferenceservices import CLUSTER_LOCAL, KNATIVE_VISIBILITY, LEGACY_SUFFIX
 from ingressctl.api.records import replace
-from ingressctl.api.refs import Raw, labels_of, owner_of, ref_of
+from ingressctl.api.refs import Raw, Ref, labels_of, owner_of, ref_of, uid_of, version_of
 from ingressctl.api.switches import Switch
 from ingressctl.core import naming
-from ingressctl.core.kinds import KNATIVE_SERVICE
-from ingressctl.core.results.outcome import Outcome
+from ingressctl.core.kinds import KNATIVE_SERVICE, SERVICE
+from ingressctl.core.results.outcome import Outcome, Patch
 from ingressctl.core.routing import knative_hosts
 from ingressctl.core.snapshot import Reader
-from ingressctl.core.source import cluster_local
+from ingressctl.core.source import cluster_local, privacy_signs
 from ingressctl.core.source.visibility import PUBLIC, Visibility
 from ingressctl.core.status import host_record, private_tags, route_status
 from ingressctl.core.status.host_record import Target
@@ -37,6 +38,9 @@ def find_visibility(obj: Raw, reader: Reader) -> Visibility:
     )
     return Visibility(
         is_private=cluster_local.is_enforced(obj, reader),
+        reason=None if cluster_local.is_marked_private(obj) else privacy_signs.find(obj, reader),
+        private_backends=frozenset(_iter_private_backends(obj, reader)),
+        withdrawals=tuple(_iter_label_patches(obj, reader)),
         private_hosts=frozenset(
             host.lower() for host, target in recorded if is_covered(target, private)
         ),
@@ -60,19 +64,26 @@ def list_private_targets(obj: Raw, reader: Reader) -> set[Target]:
     return private
 
 
+def has_private_explainer(obj: Raw, reader: Reader) -> bool:
+    """Return whether a service has an explainer that no request from outside may reach."""
+    if not (
+        get_mapping(obj, "spec", "explainer") and reader.is_enabled(Switch.CLOSE_UNPROTECTED_HOSTS)
+    ):
+        return False
+    if privacy_signs.is_in_knative_mode(obj, reader):
+        return cluster_local.has_private_component(obj, "explainer", reader)
+    return privacy_signs.has_private_explainer(obj, reader)
+
+
 def is_covered(target: Target, private: Container[Target]) -> bool:
     """Return whether a component or tag is private. A private component has only private tags."""
     return target in private or Target(target.component) in private
 
 
 def can_restore_tags(reader: Reader) -> bool:
-    """Return whether a deleted placeholder's label can be recorded in the status, and restored.
-
-    That needs ingressctl to write both the status and the placeholders.
-    """
-    settings = reader.settings
-    writes_both = settings.replaces_serving and settings.controller.workloads.restores_private_tags
-    return writes_both and reader.is_enabled(Switch.HIDE_PRIVATE_TAGS)
+    """Return whether a private tag outlasts a stop. KServe then clears the status."""
+    is_kept = reader.settings.controller.workloads.restores_private_tags
+    return is_kept and reader.is_enabled(Switch.HIDE_PRIVATE_TAGS)
 
 
 def list_private_placeholders(obj: Raw, reader: Reader) -> set[str]:
@@ -85,13 +96,43 @@ def list_private_placeholders(obj: Raw, reader: Reader) -> set[str]:
 
 def record_tags(obj: Raw, outcome: Outcome, reader: Reader) -> Outcome:
     """Record the private tags in the status, which is written before a placeholder is deleted."""
-    if outcome.status is None or not can_restore_tags(reader):
+    if outcome.status is None or not reader.is_enabled(Switch.HIDE_PRIVATE_TAGS):
         return outcome
     names = list_private_placeholders(obj, reader)
     if not (names or private_tags.read(obj)):
         return outcome
-    status = route_status.annotate(outcome.status, private_tags.ANNOTATION, ",".join(sorted(names)))
+    text = private_tags.serialize({name: _find_labeled_uid(obj, name, reader) for name in names})
+    status = route_status.annotate(outcome.status, private_tags.ANNOTATION, text)
     return replace(outcome, status=status)
+
+
+def _find_labeled_uid(obj: Raw, name: str, reader: Reader) -> str:
+    """Where ingressctl creates the placeholders, each has its label from the start."""
+    if reader.settings.replaces_serving:
+        return ""
+    placeholder = reader.get(Ref(*SERVICE, ref_of(obj).namespace, name)) or {}
+    is_labeled = labels_of(placeholder).get(KNATIVE_VISIBILITY)
+    return uid_of(placeholder) if is_labeled else private_tags.read(obj).get(name, "")
+
+
+def _iter_label_patches(obj: Raw, reader: Reader) -> Iterator[Patch]:
+    """Give the label back to each private tag whose placeholder Knative has recreated."""
+    for name in private_tags.read(obj):
+        placeholder = reader.get(Ref(*SERVICE, ref_of(obj).namespace, name))
+        if placeholder and private_tags.has_lost_label(obj, placeholder):
+            body = {"metadata": {"labels": {KNATIVE_VISIBILITY: CLUSTER_LOCAL}}}
+            yield Patch(ref_of(placeholder), body, version=version_of(placeholder))
+
+
+def _iter_private_backends(obj: Raw, reader: Reader) -> Iterator[str]:
+    """Yield the Services of a private explainer and its tags. Other hosts lead there too."""
+    if not has_private_explainer(obj, reader):
+        return
+    name = f"{ref_of(obj).name}-explainer"
+    yield from (name, f"{name}{LEGACY_SUFFIX}")
+    for service in _list_knative_services(obj, reader):
+        if _get_component(service) == "explainer":
+            yield from (placeholder for _, placeholder in _iter_tags(service, reader))
 
 
 def _list_knative_services(obj: Raw, reader: Reader) -> tuple[Raw, ...]:

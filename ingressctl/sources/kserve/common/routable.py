@@ -5,12 +5,13 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any, Protocol
 
-from ingressctl.api.refs import Ref
+from ingressctl.api.refs import Raw, Ref
 
 
 class RoutableObject(Protocol):
     """A KServe object that is exposed under its own host."""
 
+    raw: Raw
     ref: Ref
     name: str
     namespace: str

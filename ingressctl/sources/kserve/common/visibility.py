@@ -10,6 +10,7 @@ from ingressctl.api.kserve.inferenceservices import (
 )
 from ingressctl.api.switches import Switch
 from ingressctl.core.snapshot import Reader
+from ingressctl.core.source import privacy_signs
 from ingressctl.core.source.cluster_local import (
     has_any_local_label,
 )
@@ -17,7 +18,9 @@ from ingressctl.sources.kserve.common.routable import RoutableObject
 
 
 def has_local_label(service: RoutableObject, mode: str, reader: Reader) -> bool:
-    """Check the mode's visibility label, or either mode's if the switch is on."""
+    """Check the mode's label, or either mode's if the switch is on, and the signs."""
+    if privacy_signs.find(service.raw, reader):
+        return True
     if reader.is_enabled(Switch.BOTH_VISIBILITY_LABELS):
         return has_any_local_label(service.labels)
     label = KSERVE_VISIBILITY if mode == "Standard" else KNATIVE_VISIBILITY

@@ -13,7 +13,7 @@ from ingressctl.api.switches import Switch
 from ingressctl.core.kinds import KNATIVE_SERVICE
 from ingressctl.core.routing import knative_hosts
 from ingressctl.sources.kserve.common import initial_scale, template_metadata, visibility
-from ingressctl.sources.kserve.inferencegraph import graph_checksum, router_pod
+from ingressctl.sources.kserve.inferencegraph import graph_checksum, privacy, router_pod
 from ingressctl.sources.kserve.inferencegraph.scope import GRAPH_LABEL, KIND_LABEL, GraphScope
 
 PASSTHROUGH = "serving.knative.openshift.io/enablePassthrough"
@@ -75,7 +75,10 @@ def _build_service_labels(scope: GraphScope) -> dict[str, str]:
     labels = dict(scope.graph.labels)
     if scope.reader.is_enabled(Switch.LABEL_ROUTES):
         labels[GRAPH_LABEL] = scope.graph.name
-    if visibility.has_local_label(scope.graph, "Knative", scope.reader):
+    is_labeled = visibility.has_local_label(scope.graph, "Knative", scope.reader)
+    if is_labeled or (
+        scope.writes_workloads and privacy.find_obstacle(scope.graph.raw, scope.reader)
+    ):
         labels[KNATIVE_VISIBILITY] = CLUSTER_LOCAL
     return labels
 

@@ -28,7 +28,6 @@ from ingressctl.core.results.outcome import (
     unreadable,
 )
 from ingressctl.core.snapshot import Reader
-from ingressctl.core.source import cluster_local
 from ingressctl.core.status import route_status
 from ingressctl.core.status.conditions import Conditions, ConditionState
 from ingressctl.finding_codes import codes
@@ -45,7 +44,7 @@ from ingressctl.sources.kserve.inferencegraph import (
     compat_status,
     knative_workload,
     kserve_router,
-    publication,
+    privacy,
     route_builder,
     route_phase,
     router_objects,
@@ -64,7 +63,7 @@ from ingressctl.sources.kserve.inferencegraph.view import GraphView
 
 def reconcile(obj: Raw, *, reader: Reader, now: datetime) -> Outcome:
     """Return the desired objects, route and status of an InferenceGraph."""
-    outcome = publication.record_origin(obj, _reconcile(obj, reader, now), reader)
+    outcome = privacy.report(obj, _reconcile(obj, reader, now), reader, now)
     return knative_exposure.report(obj, outcome, reader)
 
 
@@ -224,7 +223,7 @@ def _get_write_failure_condition(scope: GraphScope, routing: GraphRoutingResult)
         return "Ready"
     if scope.reader.settings.controller.shares_status:
         return status.ROUTE  # the router's condition is KServe's to report
-    return status.ROUTE if scope.is_standard or routing.replaces_knative else status.ROUTER
+    return status.ROUTE if scope.is_standard or routing.decides_url else status.ROUTER
 
 
 def _reconcile_blocked(
@@ -260,7 +259,7 @@ def _reconcile_blocked(
         route_result,
     )
     new_status = status.build_status(scope, found)
-    if cluster_local.is_enforced(scope.graph.raw, scope.reader):  # its public route is removed
+    if privacy.find_visibility(scope.graph.raw, scope.reader).is_private:  # it loses its route
         new_status = {key: value for key, value in new_status.items() if key != "url"}
     unavailable = (
         Finding.of(

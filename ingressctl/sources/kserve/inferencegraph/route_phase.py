@@ -4,8 +4,7 @@ from __future__ import annotations
 
 from ingressctl.api.kserve.configmaps import ConfigError
 from ingressctl.api.records import replace
-from ingressctl.api.refs import Ref
-from ingressctl.core import findings, naming, passes
+from ingressctl.core import naming, passes
 from ingressctl.core.model import Route
 from ingressctl.core.results.gateway_waits import GatewayWait
 from ingressctl.core.results.outcome import (
@@ -15,15 +14,17 @@ from ingressctl.core.results.outcome import (
     PrunePolicy,
     ReconcileFailure,
 )
+from ingressctl.core.source.visibility import WITHHELD_REASON
 from ingressctl.core.status.conditions import ConditionState, Status
 from ingressctl.core.values import Value
 from ingressctl.extensions.second_hop import hop_usage
 from ingressctl.finding_codes import codes
 from ingressctl.sources.kserve.common import (
+    domain_templates,
     knative_moves,
     provider_moves,
 )
-from ingressctl.sources.kserve.inferencegraph import knative_workload, publication, route_builder
+from ingressctl.sources.kserve.inferencegraph import knative_workload, privacy, route_builder
 from ingressctl.sources.kserve.inferencegraph.scope import GraphScope
 
 NOT_PUBLISHED = ConditionState(
@@ -50,6 +51,11 @@ class GraphRoutingResult(Value, frozen=True):
     """Whether the graph's own route serves the host that Knative would publish."""
     gateway_wait: GatewayWait | None = None
 
+    @property
+    def decides_url(self) -> bool:
+        """Whether `url` applies in Knative mode too, in place of the one that Knative reports."""
+        return self.replaces_knative or self.said.reason == WITHHELD_REASON
+
 
 def skip_route(condition: ConditionState) -> GraphRoutingResult:
     """Return a result without routes, so that any existing route is pruned."""
@@ -71,8 +77,11 @@ def check_knative_host(scope: GraphScope) -> GraphRoutingResult:
 
 def reconcile_knative(scope: GraphScope, router: ConditionState) -> GraphRoutingResult:
     """Leave the host to Knative, unless it must be at other gateways. Raises ConfigError."""
-    checked = check_knative_host(scope)
     graph, reader = scope.graph, scope.reader
+    if privacy.find_obstacle(graph.raw, reader):
+        host = domain_templates.format_internal_host(graph, graph.name, reader)
+        return _withhold_route(f"http://{host}")
+    checked = check_knative_host(scope)
     if checked.lost or not knative_moves.needs_own_route(graph.raw, graph.name, reader):
         return checked
     is_public = knative_workload.is_known_to_be_public(scope)
@@ -88,8 +97,8 @@ def reconcile(scope: GraphScope, router: ConditionState) -> GraphRoutingResult:
             url=route_builder.format_internal_url(scope),
             keep=PRUNE_PUBLIC,
         )
-    if scope.is_standard and (called := publication.find_obstacle(scope.graph.raw, scope.reader)):
-        return _withhold_route(scope, called)
+    if scope.is_standard and privacy.find_obstacle(scope.graph.raw, scope.reader):
+        return _withhold_route(route_builder.format_internal_url(scope))
     provider = provider_moves.select_routed(scope.mode, ingress, scope.reader)
     if problem := provider_moves.check_routed(scope.mode, ingress, scope.reader):
         condition = ConditionState("False", "ProviderNotFollowed", problem)
@@ -130,14 +139,9 @@ def reconcile(scope: GraphScope, router: ConditionState) -> GraphRoutingResult:
     )
 
 
-def _withhold_route(scope: GraphScope, called: Ref) -> GraphRoutingResult:
-    finding = Finding.of(codes.GRAPH_NOT_PUBLISHED, scope.graph.ref, called, target=str(called))
-    message = f"{findings.format_message(finding)}; {findings.format_help(finding)}"
-    return GraphRoutingResult(
-        ConditionState("True", publication.REASON, message),
-        url=route_builder.format_internal_url(scope),
-        findings=(finding,),
-    )
+def _withhold_route(url: str) -> GraphRoutingResult:
+    """`reconcile.served.visibility` adds the cause, also if the reconcile fails before this."""
+    return GraphRoutingResult(ConditionState("True", WITHHELD_REASON), url=url, keep=PRUNE_PUBLIC)
 
 
 def _fail_invalid_host(scope: GraphScope, error: naming.InvalidNameError) -> GraphRoutingResult:

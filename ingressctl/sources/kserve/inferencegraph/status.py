@@ -49,7 +49,7 @@ def build_status(scope: GraphScope, results: PhaseResults) -> dict[str, Any]:
             scope, results.router, previous, was_unresolved=was_unresolved
         )
         results = replace(results, router=router)
-    routed = scope.is_standard or results.routing.lost or results.routing.replaces_knative
+    routed = scope.is_standard or results.routing.lost or results.routing.decides_url
     dependents = (VALID, RESOLVED, ROUTER, *((ROUTE,) if routed else ()))
     conditions = Conditions(dependents)
     states = {VALID: results.valid, RESOLVED: results.resolved, ROUTER: results.router}
@@ -78,7 +78,7 @@ def _build_fields(scope: GraphScope, results: PhaseResults) -> dict[str, Any]:
         url, address = router_status.get_knative_urls(scope)
         is_kept = results.router == graph_updates.UPDATING and graph.status.get("url")
         url = url if (results.router.ready or is_kept) and not results.routing.lost else ""
-        if results.routing.replaces_knative:
+        if results.routing.decides_url:
             url = _get_standard_url(scope, results)
     if url:
         fields["url"] = url

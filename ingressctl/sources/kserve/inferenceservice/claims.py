@@ -25,6 +25,7 @@ from ingressctl.sources.kserve.common import (
     configuration,
     deployment_modes,
     domain_templates,
+    private_hosts,
     provider_moves,
     visibility,
 )
@@ -108,6 +109,8 @@ def _iter_standard_hosts(
         yield host.name
     provider = deployment_modes.select_provider("Standard", ingress, reader)
     for component, _ in service.components:
+        if component == "explainer" and private_hosts.has_private_explainer(service.raw, reader):
+            continue
         name = component_hosts.get_template_name(service, component, provider, reader)
         yield domain_templates.render_host(service, name, ingress, reader)
     yield from tags.read(service, "Standard", reader).hosts.values()

@@ -169,12 +169,16 @@ class RoutingContext(Value, frozen=True):
         ]
         if not new or "address" not in self.draft.fields:
             return self
+        return self.omit_components(*new)
+
+    def omit_components(self, *names: str) -> RoutingContext:
+        """Return the context for routes that lead to none of these components."""
         raw = self.service.raw
-        spec = {key: value for key, value in raw["spec"].items() if key not in new}
+        spec = {key: value for key, value in raw["spec"].items() if key not in names}
         return replace(
             self,
             service=self.service.with_raw({**raw, "spec": spec}),
-            routed_components=tuple(name for name in self.routed_components if name not in new),
+            routed_components=tuple(name for name in self.routed_components if name not in names),
         )
 
     def select_standard_gateways(self) -> tuple[GatewayRef, ...]:

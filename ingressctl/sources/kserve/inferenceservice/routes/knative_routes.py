@@ -104,6 +104,9 @@ def _build_groups(context: RoutingContext, exposure: Exposure) -> tuple[HostGrou
             rules,
         )
     ]
+    if private_hosts.has_private_explainer(context.service.raw, context.reader):
+        context = context.omit_components("explainer")
+        rules = _build_host_rules(context)
     own = [] if exposure.local else _build_own_groups(context, exposure.host, public, rules)
     groups += own[:1]
     if exposure.path and (not exposure.local or _has_dead_path_rules(context)):

@@ -15,7 +15,7 @@ from ingressctl.core.provider import Readiness
 from ingressctl.core.results.gateway_waits import GatewayWait
 from ingressctl.core.results.outcome import KEEP_ALL, Finding, PrunePolicy
 from ingressctl.core.values import Value
-from ingressctl.sources.kserve.common import ingress_extras, visibility
+from ingressctl.sources.kserve.common import ingress_extras, private_hosts, visibility
 from ingressctl.sources.kserve.inferenceservice import readiness
 from ingressctl.sources.kserve.inferenceservice.reconcile_state import RoutingContext
 from ingressctl.sources.kserve.inferenceservice.routes import (
@@ -63,6 +63,8 @@ def select_routes(context: RoutingContext) -> Selection | naming.InvalidNameErro
 def _select_public_routes(context: RoutingContext) -> Selection:
     if visibility.is_unexposed(context.service, context.ingress, context.reader):
         return Selection(is_exposed=False)
+    if private_hosts.has_private_explainer(context.service.raw, context.reader):
+        context = context.omit_components("explainer")
     is_one_object = context.traits.route_api == "Ingress"
     selection = _select_together(context) if is_one_object else _select_per_component(context)
     findings = (*context.tags.findings, *variant_rules.report_unsupported(context))

@@ -22,7 +22,7 @@ from ingressctl.core.kinds import DEPLOYMENT, KNATIVE_SERVICE, SERVICE
 from ingressctl.core.routing import knative_hosts
 from ingressctl.core.status import conditions, workload_progress
 from ingressctl.core.status.conditions import ConditionState
-from ingressctl.sources.kserve.common import domain_templates
+from ingressctl.sources.kserve.common import domain_templates, private_hosts
 from ingressctl.sources.kserve.inferenceservice import readiness
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
 from ingressctl.sources.kserve.inferenceservice.status import (
@@ -109,6 +109,12 @@ def _set_standard_url(scope: ServiceScope, component: str, workload: Workload | 
     route's host instead.
     """
     service, reader = scope.service, scope.reader
+    if component == "explainer" and private_hosts.has_private_explainer(service.raw, reader):
+        host = domain_templates.format_internal_host(
+            service, service.object_name(component), reader
+        )
+        _update(scope, component, {"url": f"http://{host}"})
+        return
     ingress = scope.load_ingress()
     is_consistent = reader.is_enabled(Switch.CONSISTENT_COMPONENT_HOST)
     try:

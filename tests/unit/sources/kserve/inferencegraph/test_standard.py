@@ -242,7 +242,9 @@ def test_only_the_route_is_written_beside_kserve() -> None:
     """KServe owns the status, and would revert every write."""
     there = build_ready_cluster()
     status = {"conditions": [{"type": "Ready", "status": "True"}], "url": "http://x"}
-    objects = (there.get(SERVICE), there.get(DEPLOYMENT), graph(status=status))
+    exposed = graph(status=status)
+    exposed["metadata"]["labels"] = {"networking.kserve.io/visibility": "exposed"}
+    objects = (there.get(SERVICE), there.get(DEPLOYMENT), exposed)
     cluster = Cluster.of(config(), *objects, write=ROUTES)
     step = cluster.reconcile()
     assert [ref_of(obj) for obj in step.changes.created] == [ROUTE]

@@ -12,9 +12,9 @@ from typing import NamedTuple
 
 from ingressctl.api.annotations import descriptive
 from ingressctl.api.refs import INGRESS_CLASS_ANNOTATION, Kind
+from ingressctl.core.access import access_settings
+from ingressctl.core.access.access_settings import Effect
 from ingressctl.core.kinds import HTTP_ROUTE, OPENSHIFT_ROUTE
-from ingressctl.providers.ingress import access_settings
-from ingressctl.providers.ingress.access_settings import Effect
 
 
 class _Product(NamedTuple):

@@ -2,7 +2,7 @@
 
 import pytest
 
-from ingressctl.providers.ingress.access_settings import classify
+from ingressctl.core.access.access_settings import classify
 
 
 @pytest.mark.parametrize(

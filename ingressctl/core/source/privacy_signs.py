@@ -1,0 +1,148 @@
+"""Find the signs that an object is meant to be private, although nothing enforces them.
+
+A misspelled label, or an annotation for another product's authentication, shows that the owner does
+not want anonymous callers. `cluster_local` therefore treats such an object as if it had the label.
+Signs are read from the stored object alone, which may be malformed or have bypassed the webhook.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from contextlib import suppress
+
+from ingressctl.api.access import settings as access
+from ingressctl.api.annotations import keys
+from ingressctl.api.formats.mappings import get_mapping, get_text, list_items
+from ingressctl.api.kserve import configmaps, inferenceservices
+from ingressctl.api.kserve.inferenceservices import (
+    CLUSTER_LOCAL,
+    KNATIVE_VISIBILITY,
+    KSERVE_VISIBILITY,
+)
+from ingressctl.api.refs import Raw, format_annotation_path, kind_of, ref_of
+from ingressctl.api.switches import Switch
+from ingressctl.core.access import controller_annotations
+from ingressctl.core.kinds import INFERENCE_GRAPH, INFERENCE_SERVICE
+from ingressctl.core.results.outcome import Finding
+from ingressctl.core.snapshot import Reader
+from ingressctl.core.source import visibility_mistakes
+from ingressctl.core.source.visibility_mistakes import LabeledObject
+from ingressctl.finding_codes import codes
+
+OPENSHIFT_AI_NAMESPACES = ("redhat-ods-applications", "opendatahub")
+"""The namespaces in which OpenShift AI and Open Data Hub install their fork of KServe."""
+
+
+def find(obj: Raw, reader: Reader) -> Finding | None:
+    """Return the sign that closes all hosts of an InferenceService or graph, if it has one."""
+    if not reader.is_enabled(Switch.CLOSE_UNPROTECTED_HOSTS):
+        return None
+    return find_mistaken_label(obj, reader) or find_ignored_authentication(obj, reader)
+
+
+def find_mistaken_label(obj: Raw, reader: Reader) -> Finding | None:
+    """Return a misspelled or misplaced visibility label of a service or graph."""
+    spec = get_mapping(obj, "spec")
+    # A sign on the explainer closes only the explainer, because no prediction passes through it.
+    parts = {f"spec.{name}": get_mapping(spec, name) for name in ("predictor", "transformer")}
+    for index, canary in enumerate(list_items(spec, "canary")):
+        parts[f"spec.canary[{index}].predictor"] = get_mapping(canary, "predictor")
+    return _find_mistake(obj, parts, reader)
+
+
+def has_knative_sign(obj: Raw, reader: Reader) -> bool:
+    """Return whether a Knative Service or Route that a user wrote has a mistaken label."""
+    holders = (get_mapping(obj, "metadata"), get_mapping(obj, "spec", "template", "metadata"))
+    if not (reader.is_enabled(Switch.CLOSE_UNPROTECTED_HOSTS) and _mentions_visibility(holders)):
+        return False
+    subject = LabeledObject(obj, KNATIVE_VISIBILITY, nested=("spec.template.metadata",))
+    found = visibility_mistakes.find(subject, reader)
+    return any(mistake.code != codes.VISIBILITY_SETTING_HAS_NO_EFFECT for mistake in found)
+
+
+def has_private_explainer(obj: Raw, reader: Reader) -> bool:
+    """Return whether the explainer has a visibility label, even a mistaken one, in either mode."""
+    explainer = get_mapping(obj, "spec", "explainer")
+    if not (explainer and reader.is_enabled(Switch.CLOSE_UNPROTECTED_HOSTS)):
+        return False
+    subject = LabeledObject(obj, KNATIVE_VISIBILITY)
+    return _select_sign(visibility_mistakes.find_in(subject, "spec.explainer", reader)) is not None
+
+
+def find_ignored_authentication(obj: Raw, reader: Reader) -> Finding | None:
+    """Return the annotation of a service or graph that demands credentials in vain."""
+    if kind_of(obj) not in (INFERENCE_SERVICE, INFERENCE_GRAPH):
+        return None
+    annotations = get_mapping(obj, "metadata", "annotations")
+    if access.API_KEYS in annotations or access.JWT in annotations:  # these replace any other
+        return None
+    return _find_ignored_openshift_auth(obj, reader) or _find_ignored_ingress_auth(obj, reader)
+
+
+def is_in_knative_mode(obj: Raw, reader: Reader) -> bool:
+    """Return whether a service or graph runs on Knative, as it does if no mode is set."""
+    mode = get_text(obj, "status", "deploymentMode")
+    mode = mode or get_text(obj, "metadata", "annotations", inferenceservices.MODE_ANNOTATION)
+    if not mode:
+        with suppress(configmaps.ConfigError):
+            text = reader.config(reader.settings.config_namespace, configmaps.NAME, "deploy")
+            mode = configmaps.parse_default_mode(text)
+    return configmaps.LEGACY_MODES.get(mode, mode) != "Standard"
+
+
+def _find_mistake(obj: Raw, parts: dict[str, Raw], reader: Reader) -> Finding | None:
+    """`parts` has the components by their paths. Knative's label is right on them in its mode."""
+    if not _mentions_visibility((get_mapping(obj, "metadata"), *parts.values())):
+        return None
+    is_knative = is_in_knative_mode(obj, reader)
+    nested = tuple(
+        path
+        for path, part in parts.items()
+        if not (is_knative and get_text(part, "labels", KNATIVE_VISIBILITY) == CLUSTER_LOCAL)
+    )
+    right = KNATIVE_VISIBILITY if is_knative else KSERVE_VISIBILITY
+    return _select_sign(visibility_mistakes.find(LabeledObject(obj, right, nested=nested), reader))
+
+
+def _mentions_visibility(holders: Iterable[Raw]) -> bool:
+    """Most objects have no such key, and this runs several times in each reconcile."""
+    return any(
+        visibility_mistakes.is_candidate(key)
+        for holder in holders
+        if holder
+        for field in ("labels", "annotations")
+        for key in get_mapping(holder, field)
+    )
+
+
+def _select_sign(mistakes: Iterable[Finding]) -> Finding | None:
+    signs = (item for item in mistakes if item.code == codes.UNRECOGNIZED_VISIBILITY_LABEL)
+    return next(signs, None)
+
+
+def _find_ignored_openshift_auth(obj: Raw, reader: Reader) -> Finding | None:
+    """Only OpenShift AI's fork of KServe acts on the annotation, by adding a proxy to its pods."""
+    settings = reader.settings
+    if not inferenceservices.is_openshift_auth_requested(obj):
+        return None
+    if settings.config_namespace in OPENSHIFT_AI_NAMESPACES and not settings.manages_workloads:
+        return None
+    path = format_annotation_path(inferenceservices.OPENSHIFT_AUTH_ANNOTATION)
+    return Finding.of(codes.ENABLE_AUTH_HAS_NO_EFFECT, ref_of(obj), path=path)
+
+
+def _find_ignored_ingress_auth(obj: Raw, reader: Reader) -> Finding | None:
+    """Knative's hosts have no Ingress. In Standard mode, the answer depends on the gateway."""
+    annotations = get_mapping(obj, "metadata", "annotations")
+    protective = controller_annotations.list_protective(annotations)
+    if not protective or get_text(annotations, keys.WAIVE_INGRESS_PROTECTION).lower() == "true":
+        return None
+    if not is_in_knative_mode(obj, reader):
+        return None
+    return Finding.of(
+        codes.UNPROTECTED_ROUTE_WITHHELD,
+        ref_of(obj),
+        gateway="Knative's gateway",
+        annotations=", ".join(protective),
+        waiver=keys.WAIVE_INGRESS_PROTECTION,
+    )

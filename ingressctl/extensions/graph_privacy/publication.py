@@ -1,0 +1,109 @@
+"""Decide whether a graph may be public, given what it reaches.
+
+It may if everything that it reaches is public, or if its owner says so, with the label `exposed` or
+with credentials for the graph itself. A host that was already served when ingressctl first saw the
+graph may be intended, so it waits for that decision. Any further restriction closes it at once.
+"""
+
+from __future__ import annotations
+
+from typing import NamedTuple
+
+from ingressctl.api.formats import urls
+from ingressctl.api.formats.mappings import get_mapping, get_text
+from ingressctl.api.knative import ingresses, keys
+from ingressctl.api.kserve import route_labels
+from ingressctl.api.refs import Raw, Ref, controller_ref, labels_of, owner_of, ref_of
+from ingressctl.api.switches import Switch
+from ingressctl.core import naming
+from ingressctl.core.access import policy
+from ingressctl.core.extensions import get_format
+from ingressctl.core.kinds import INFERENCE_GRAPH, KNATIVE_SERVICE
+from ingressctl.core.snapshot import Reader
+from ingressctl.core.source import cluster_local, privacy_signs
+from ingressctl.core.status import conditions, route_record, route_status, stored_routes
+from ingressctl.extensions.graph_privacy import record, restrictions
+from ingressctl.extensions.graph_privacy.restrictions import Restriction
+
+
+class Verdict(NamedTuple):
+    """Both fields are empty if the graph is public without harm, or private anyway."""
+
+    obstacle: Restriction | None = None
+    """The first restriction for whose sake the graph may have no public host."""
+    tolerated: tuple[Restriction, ...] = ()
+    """The restrictions that its host bypasses until its owner decides."""
+
+
+def decide(graph: Raw, reader: Reader) -> Verdict:
+    """Return whether the graph's steps keep it from being public."""
+    if not reader.is_enabled(Switch.CLOSE_UNPROTECTED_HOSTS) or is_decided(graph, reader):
+        return Verdict()
+    reached = restrictions.find_by_call(graph, reader).values()
+    found = tuple(dict.fromkeys(item for items in reached for item in items))
+    if not found:
+        return Verdict()
+    stored = record.read(graph)
+    if stored is None and _was_published(graph, reader):
+        return Verdict(tolerated=found)
+    new = [item for item in found if stored is None or item.key not in stored.tolerated]
+    return Verdict(obstacle=new[0]) if new else Verdict(tolerated=found)
+
+
+def is_decided(graph: Raw, reader: Reader) -> bool:
+    """Return whether the graph's own settings say who may call it."""
+    if cluster_local.is_marked_exposed(graph) or cluster_local.is_marked_private(graph):
+        return True
+    return policy.requires_credentials(graph) or restrictions.has_local_domain(graph, reader)
+
+
+def has_private_parent(obj: Raw, reader: Reader) -> bool:
+    """Like `cluster_local.has_private_parent`, but a graph may also be private for its steps."""
+    if cluster_local.has_private_parent(obj, reader):
+        return True
+    graph = _find_graph(obj, reader) if cluster_local.reads_parents(reader) else None
+    if graph is None or not cluster_local.can_withdraw(graph, reader):
+        return False
+    is_private = cluster_local.is_component_private(graph, "", reader)
+    return is_private or decide(graph, reader).obstacle is not None
+
+
+def _find_graph(obj: Raw, reader: Reader) -> Raw | None:
+    """KServe does not label a router's Knative Service, so only its owner shows the graph."""
+    owner = route_labels.find_owner(obj)
+    if owner is None:
+        name = labels_of(obj).get(keys.SERVICE, "")
+        service = (
+            reader.get_manifest(Ref(*KNATIVE_SERVICE, ref_of(obj).namespace, name)) if name else obj
+        )
+        owner = controller_ref(service) if service else None
+    return reader.get(owner) if owner and owner.group_kind == INFERENCE_GRAPH else None
+
+
+def has_public_route(obj: Raw, reader: Reader) -> bool:
+    """Return whether a stored route of a graph or KIngress has a public host."""
+    domain = reader.settings.cluster_domain
+    return any(route.is_exposed for route in route_record.read(obj) or ()) or any(
+        get_format(route, reader.providers).is_exposed(route, domain)
+        for route in stored_routes.list_objects(owner_of(obj), reader)
+    )
+
+
+def _was_published(graph: Raw, reader: Reader) -> bool:
+    """Return whether a graph without a record is served at a public host now."""
+    status = get_mapping(route_status.decode(graph), "status")
+    controller, is_own_status = (
+        reader.settings.controller,
+        conditions.get_status(status, "GraphValid"),
+    )
+    if not (is_own_status or controller.shares_status or "workloads" in reader.settings.write):
+        return False  # it would never get a record, and so would tolerate everything
+    if has_public_route(graph, reader):
+        return True
+    host = urls.get_host(get_text(status, "url"))
+    has_public_url = bool(host) and not naming.is_in_cluster(host, reader.settings.cluster_domain)
+    if not privacy_signs.is_in_knative_mode(graph, reader):
+        return has_public_url and bool(is_own_status)  # KServe reports a URL that has no route
+    ref = ref_of(graph)
+    ingress = reader.get(Ref(*ingresses.KIND, ref.namespace, ref.name))
+    return has_public_url or (ingress is not None and has_public_route(ingress, reader))

@@ -1,0 +1,129 @@
+"""Apply the verdict on a graph's steps to its hosts, and report it in its status."""
+
+from __future__ import annotations
+
+from contextlib import suppress
+from datetime import datetime
+
+import msgspec
+
+from ingressctl.api.kserve.configmaps import ConfigError
+from ingressctl.api.records import replace
+from ingressctl.api.refs import Raw, Ref, ref_of
+from ingressctl.api.switches import Switch
+from ingressctl.core import findings, waits
+from ingressctl.core.kinds import DEPLOYMENT, KNATIVE_SERVICE
+from ingressctl.core.results.outcome import Event, Finding, Outcome
+from ingressctl.core.snapshot import Reader
+from ingressctl.core.source import cluster_local, privacy_signs
+from ingressctl.core.source.visibility import Visibility
+from ingressctl.core.status import conditions, route_status, workload_progress
+from ingressctl.extensions import enforceability
+from ingressctl.extensions.graph_privacy import callees, publication, record, restrictions
+from ingressctl.extensions.graph_privacy.restrictions import Restriction
+from ingressctl.finding_codes import codes
+from ingressctl.sources.kserve.common import configuration, knative_exposure, private_hosts
+from ingressctl.sources.kserve.inferencegraph import graph_json, takeover
+
+_REQUEUE_SECONDS = 1.0
+
+
+def find_obstacle(graph: Raw, reader: Reader) -> Finding | None:
+    """Return why a graph that is not labeled private gets no public host, or None."""
+    if not _can_close(graph, reader):
+        return None
+    ref = ref_of(graph)
+    if obstacle := publication.decide(graph, reader).obstacle:
+        cause = f"it calls {obstacle.describe()}"
+        return Finding.of(
+            codes.GRAPH_NOT_PUBLISHED, ref, obstacle.target, graph=ref.name, cause=cause
+        )
+    if takeover.is_left_unrouted(graph, reader) and not publication.is_decided(graph, reader):
+        return Finding.of(
+            codes.GRAPH_NOT_PUBLISHED, ref, graph=ref.name, cause="KServe gave it none"
+        )
+    return None
+
+
+def find_open_host(graph: Raw, reader: Reader) -> Finding | None:
+    """Return a finding if the graph must be closed, but another networking layer publishes it."""
+    if _can_close(graph, reader) or not reader.settings.controller.follows_workloads:
+        return None
+    obstacle = publication.decide(graph, reader).obstacle
+    return obstacle and _build_finding(codes.GRAPH_CANNOT_BE_CLOSED, graph, obstacle)
+
+
+def find_visibility(graph: Raw, reader: Reader) -> Visibility:
+    """Return what is private, whether by the graph's own settings or for the sake of its steps."""
+    visibility = private_hosts.find_visibility(graph, reader)
+    obstacle = None if visibility.is_private else find_obstacle(graph, reader)
+    if obstacle is None:
+        return visibility
+    router = Ref(*KNATIVE_SERVICE, ref_of(graph).namespace, ref_of(graph).name)
+    children = frozenset([router] if "workloads" in reader.settings.write else ())
+    return replace(visibility, is_private=True, private_children=children, reason=obstacle)
+
+
+def report(graph: Raw, outcome: Outcome, reader: Reader, now: datetime) -> Outcome:
+    """Record the restricted steps in the status, and report a host that stays open to them."""
+    outcome = takeover.record_origin(graph, outcome, reader)
+    if outcome.status is None or not reader.is_enabled(Switch.CLOSE_UNPROTECTED_HOSTS):
+        return outcome
+    tolerated = publication.decide(graph, reader).tolerated
+    calls = list(restrictions.find_by_call(graph, reader))
+    current = callees.list_calls(graph) if calls else {}
+    former = {call for call in calls if call not in current}
+    if former and _has_forgotten(former, graph, outcome.status, reader, now):
+        calls = [call for call in calls if call not in former]
+        reader.requeue_after(_REQUEUE_SECONDS)  # the new record may open the host
+    steps = record.StepRecord(tuple(calls), tuple(sorted(item.key for item in tolerated)))
+    key = route_status.PRIVATE_STEPS_ANNOTATION
+    status = route_status.annotate(outcome.status, key, record.serialize(steps))
+
+    if open_host := find_open_host(graph, reader):
+        message = f"{findings.format_message(open_host)}; {findings.format_help(open_host)}"
+        reason = knative_exposure.REASON
+        status = conditions.mark_false(status, "RouteReady", reason=reason, message=message)
+    outcome = replace(outcome, status=status)
+    if not tolerated:
+        return outcome
+    finding = _build_finding(codes.GRAPH_AWAITS_DECISION, graph, tolerated[0])
+    text = f"{findings.format_message(finding)}; {findings.format_help(finding)}"
+    events = (*outcome.events, Event("Warning", "VisibilityUndecided", text))
+    return replace(outcome, findings=(*outcome.findings, finding), events=events)
+
+
+def _build_finding(code: str, graph: Raw, restriction: Restriction) -> Finding:
+    return Finding.of(code, ref_of(graph), restriction.target, target=restriction.describe())
+
+
+def _can_close(graph: Raw, reader: Reader) -> bool:
+    """Return whether ingressctl writes the graph's public host, or the object that asks for it."""
+    with suppress(ConfigError):  # without a valid configuration, closing is the safe choice
+        if not privacy_signs.is_in_knative_mode(graph, reader):
+            is_routed = reader.is_enabled(Switch.GRAPH_CREATE_ROUTE)
+            return is_routed and not configuration.load_ingress(reader).disableIngressCreation
+        is_foreign = enforceability.has_foreign_hosts(graph, reader)
+        return cluster_local.reads_parents(reader) and not is_foreign
+    return True
+
+
+def _has_forgotten(
+    former: set[callees.Call], graph: Raw, status: Raw, reader: Reader, now: datetime
+) -> bool:
+    """Return whether no running router makes these calls any more, given the new status."""
+    kind = KNATIVE_SERVICE if privacy_signs.is_in_knative_mode(graph, reader) else DEPLOYMENT
+    router = reader.get(Ref(*kind, ref_of(graph).namespace, ref_of(graph).name))
+    if router is None:
+        return True
+    is_ready = conditions.get_status(status, "Ready") == "True"
+    if not (is_ready and workload_progress.is_rolled_out(router)):
+        return False
+    # A Deployment stops counting its old pods before the gateways have dropped them.
+    if waits.wait_for_settling(workload_progress.get_finish_time(router), reader, now):
+        return False
+    # Beside KServe, Ready does not show whether KServe has copied the spec to the router yet.
+    with suppress(msgspec.DecodeError, RecursionError):
+        spec = msgspec.json.decode(graph_json.get_stored_argument(router))
+        return former.isdisjoint(callees.list_calls({**graph, "spec": spec}))
+    return True

@@ -52,8 +52,8 @@ class ApiServer:
         self.objects = Storage()
         self.watches = Watches(self.objects, bookmarks=bookmarks)
         self.absent = set(absent)
-        self.versions: dict[str, tuple[str, ...]] = {}
-        """Overrides the served versions of an API group."""
+        self.versions: dict[str | GroupResource, tuple[str, ...]] = {}
+        """Overrides the served versions of an API group, or of one of its resources."""
         self.forbidden: set[tuple[str, str]] = set()
         """(verb, plural) pairs that are refused with 403; "*" is any."""
         self.only_in = ""
@@ -263,7 +263,8 @@ class ApiServer:
             raise StatusError(403, f"{info.plural} is forbidden: cannot {info.verb}")
 
     def _get_versions(self, kind: Kind) -> tuple[str, ...]:
-        return () if kind.place in self.absent else self.versions.get(kind.group, kind.versions)
+        of_group = self.versions.get(kind.group, kind.versions)
+        return () if kind.place in self.absent else self.versions.get(kind.place, of_group)
 
     def _require_kind(self, info: RequestInfo) -> Kind:
         kind = api_resources.BY_GROUP_RESOURCE.get(info.place)

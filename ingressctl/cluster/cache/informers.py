@@ -18,6 +18,7 @@ from ingressctl.api.refs import Ref
 from ingressctl.cluster.client import api_errors, codec
 from ingressctl.cluster.client.api_errors import ApiStatusError
 from ingressctl.cluster.client.backoff import Backoff
+from ingressctl.cluster.client.reader import list_candidate_versions
 from ingressctl.cluster.client.rest import (
     RestClient,
     TransportError,
@@ -109,7 +110,7 @@ class Informer:
         self._selector_query = {"labelSelector": label} if label else {}
         self._backoff = Backoff(timing.first_retry, timing.max_retry)
         self.served_versions: frozenset[str] = frozenset()
-        """The API versions in which the server serves the group."""
+        """The API versions of the group, without those that are known to lack the kind."""
         self._stream = WatchStream(client, self._handle_event, self._backoff, timing.idle_timeout)
         self._list_version = ""
         self._path = ""
@@ -188,10 +189,23 @@ class Informer:
             self._interrupt = None
 
     async def _list(self) -> None:
-        """List all pages, and only then remove cached objects that were not listed."""
+        """List the kind in the first version that serves it, which may not be its group's first."""
         before, self._stream.version = self._stream.version or self._list_version, ""
+        for version in await self._discover_versions():
+            try:
+                await self._list_pages(version, before)
+            except ApiStatusError as error:
+                if error.status != api_errors.NOT_FOUND:
+                    raise
+                self.served_versions -= {version}
+            else:
+                return
+        message = f"{self.resource.plural} are not served in a supported version"
+        raise ApiStatusError(api_errors.NOT_FOUND, message)
+
+    async def _list_pages(self, served: str, before: str) -> None:
+        """List all pages, and only then remove cached objects that were not listed."""
         listed: set[Ref] = set()
-        served = await self._discover_version()
         self._packer = ObjectScanner(self.resource.api_version(served), self.resource.kind)
         self._path = self.resource.path(served, self.namespace)
         async for items, version in self._client.list_pages(
@@ -210,21 +224,15 @@ class Informer:
         self._failing_since = None
         self._set_state("live", "")
 
-    async def _discover_version(self) -> str:
-        """Return the first supported API version that the server serves."""
-        group, versions = self.resource.group, self.resource.versions
-        if not group:
-            return versions[0]
-        body = await self._client.get(f"/apis/{group}")
-        self.served_versions = frozenset(
-            str(item.get("version")) for item in body.get("versions") or ()
-        )
-        version = next((item for item in versions if item in self.served_versions), "")
-        if not version:
-            raise ApiStatusError(
-                api_errors.NOT_FOUND, f"{group} is not served in a supported version"
+    async def _discover_versions(self) -> tuple[str, ...]:
+        """Return the supported API versions that the kind's group serves."""
+        group = self.resource.group
+        if group:
+            body = await self._client.get(f"/apis/{group}")
+            self.served_versions = frozenset(
+                str(item.get("version")) for item in body.get("versions") or ()
             )
-        return version
+        return list_candidate_versions(self.resource, {group: self.served_versions})
 
     def _handle_event(self, kind: str, text: bytes) -> str:
         item = decode_response(text, self._decode_item)

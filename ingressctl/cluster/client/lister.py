@@ -21,7 +21,7 @@ from ingressctl.cluster.client.connection import (
     KubeOptions,
     connect,
 )
-from ingressctl.cluster.client.reader import ApiReader, select_version
+from ingressctl.cluster.client.reader import ApiReader, list_candidate_versions
 from ingressctl.cluster.client.rest import RestClient, TransportError
 from ingressctl.cluster.tasks import map_all
 from ingressctl.core.kinds import Resource
@@ -139,11 +139,19 @@ async def _list_kind(
     served: Mapping[str, frozenset[str]] | None,
     default_namespace: str,
 ) -> KindResult:
-    """List one kind, recording RBAC denials. Raises ApiStatusError."""
+    """List one kind in the first version that serves it. Raises ApiStatusError."""
+    for version in list_candidate_versions(request.resource, served):
+        result = await _list_version(reader, request, version, default_namespace)
+        if not result.absent:
+            return result
+    return KindResult(absent=True)
+
+
+async def _list_version(
+    reader: ApiReader, request: ListRequest, version: str, default_namespace: str
+) -> KindResult:
+    """List one version of a kind, recording RBAC denials. Raises ApiStatusError."""
     resource = request.resource
-    version = select_version(resource, served)
-    if not version:
-        return KindResult(absent=True)
     namespaces = [
         default_namespace if namespace == CURRENT_NAMESPACE else namespace
         for namespace in request.namespaces

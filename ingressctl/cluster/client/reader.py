@@ -84,9 +84,15 @@ class ApiReader:
         return [item for items, _ in pages for item in items], resource_version
 
 
-def select_version(resource: Resource, served: Mapping[str, frozenset[str]] | None) -> str:
-    """Return the first supported API version that is served, or "" if there is none."""
+def list_candidate_versions(
+    resource: Resource, served: Mapping[str, frozenset[str]] | None
+) -> tuple[str, ...]:
+    """Return the supported versions that the resource's group serves, the preferred one first.
+
+    A group need not serve each kind in each version: Gateway API 1.4 has HTTPRoutes in v1, but
+    ReferenceGrants only in v1beta1. So a list that returns 404 is repeated with the next version.
+    """
     if not resource.group or served is None:
-        return resource.versions[0]
+        return resource.versions
     offered = served.get(resource.group, frozenset())
-    return next((version for version in resource.versions if version in offered), "")
+    return tuple(version for version in resource.versions if version in offered)

@@ -25,7 +25,7 @@ from ingressctl.cluster.client.lister import (
     ListRequest,
     open_reader,
 )
-from ingressctl.cluster.client.reader import ApiReader, select_version
+from ingressctl.cluster.client.reader import ApiReader, list_candidate_versions
 from ingressctl.cluster.client.rest import TransportError, decode_response
 from ingressctl.cluster.client.watch_stream import WatchStream
 from ingressctl.cluster.tasks import cancel_all, map_all
@@ -91,12 +91,12 @@ async def _list_initial(
         _KindWatch(
             reader,
             item.resource,
-            version,
+            versions,
             default_namespace if namespace == CURRENT_NAMESPACE else namespace,
             changed,
         )
         for item in requests
-        if (version := select_version(item.resource, served))
+        if (versions := list_candidate_versions(item.resource, served))
         for namespace in item.namespaces or ("",)
     ]
     await map_all(_KindWatch.list, watches, MAX_CONCURRENT_LISTS)
@@ -144,7 +144,8 @@ class _KindWatch:
 
     reader: ApiReader
     resource: Resource
-    version: str
+    versions: tuple[str, ...]
+    """The API versions that may serve the kind. The first one is in use."""
     namespace: str
     changed: asyncio.Event
     objects: dict[Ref, Raw] = field(default_factory=dict)
@@ -158,9 +159,13 @@ class _KindWatch:
         """List all objects, recording an RBAC denial. Raises ApiStatusError."""
         try:
             found, self.resource_version = await self.reader.list_with_version(
-                self.resource, self.version, self.namespace
+                self.resource, self.versions[0], self.namespace
             )
         except ApiStatusError as error:
+            if error.status == NOT_FOUND and self.versions[1:]:
+                self.versions = self.versions[1:]
+                await self.list()
+                return
             if error.status == FORBIDDEN:
                 self.refused = AccessDenial(self.resource, self.namespace, error.message)
             elif error.status != NOT_FOUND:  # a group may be served without this kind
@@ -183,7 +188,8 @@ class _KindWatch:
                     await self.list()
                 stream.version, self.resource_version = self.resource_version, ""
                 if self.may_watch:
-                    await stream.follow(self.resource.path(self.version, self.namespace), {}, never)
+                    path = self.resource.path(self.versions[0], self.namespace)
+                    await stream.follow(path, {}, never)
             except ApiStatusError as error:
                 if error.status == FORBIDDEN:
                     self._start_polling(error.message)

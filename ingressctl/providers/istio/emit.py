@@ -12,6 +12,7 @@ from collections.abc import Iterable, Iterator
 from typing import Any
 
 from ingressctl.api import dns
+from ingressctl.api.formats import durations
 from ingressctl.api.formats.mappings import omit_empty
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw
@@ -49,7 +50,7 @@ def build_virtual_services(route: Route, *, reader: Reader) -> Iterator[dict[str
 
     Istio rejects overlapping hosts in one object, and ``*`` in one that is bound to the mesh.
     """
-    exact = route.filter_hosts(lambda host: host.kind != "wildcard")
+    exact = route.filter_hosts(lambda host: host.kind != "wildcard" and not _is_numeric_form(host))
     if exact.groups:
         yield build_virtual_service(exact, reader=reader)
     live = route.with_groups(tuple(group for group in route.groups if not group.dead))
@@ -57,6 +58,11 @@ def build_virtual_services(route: Route, *, reader: Reader) -> Iterator[dict[str
     for wildcard in wildcards:
         part, name = _select_host(live, wildcard), _build_wildcard_name(route, wildcard)
         yield build_virtual_service(part, reader=reader, name=name)
+
+
+def _is_numeric_form(host: Host) -> bool:
+    """Istio rejects a host whose last label is a number, as in ``iris.2024`` for that namespace."""
+    return host.kind == "short" and host.name.rpartition(".")[2].isdecimal()
 
 
 def _select_host(route: Route, name: str) -> Route:
@@ -178,7 +184,7 @@ def _build_http_route(rule: Rule, groups: list[HostGroup], reader: Reader) -> di
     rewrite = rule.filter(RewritePath)
     if rewrite is not None:
         http["rewrite"] = _build_rewrite(rewrite, rule.matches)
-    if rule.timeout:
+    if durations.parse_seconds(rule.timeout):  # Istio rejects 0s, and has no timeout by default
         http["timeout"] = rule.timeout
     if rule.retries is not None:
         http["retries"] = {"attempts": rule.retries.attempts}
@@ -237,7 +243,9 @@ def _build_request_headers(rule: Rule) -> dict[str, Any]:
     changes, rewrite = rule.filter(SetHeaders) or SetHeaders(()), rule.filter(RewriteHost)
     host = {"Host": rewrite.host} if rewrite else {}
     return omit_empty(
-        set=host | dict(changes.headers), add=dict(changes.add), remove=list(changes.remove)
+        set=host | escape_values(changes.headers),
+        add=escape_values(changes.add),
+        remove=list(changes.remove),
     )
 
 
@@ -253,15 +261,20 @@ def _build_destination(
     body: dict[str, Any] = {"destination": {"host": host, "port": {"number": split.port}}}
     body["weight"] = 100 if split.weight is None else split.weight
     if split.headers:
-        body["headers"] = {"request": {"set": dict(split.headers)}}
+        body["headers"] = {"request": {"set": escape_values(split.headers)}}
     if (split.response_headers or split.cookie) and not pinned:
         body.setdefault("headers", {})["response"] = _build_response_headers(split)
     return body
 
 
 def _build_response_headers(split: WeightedBackend) -> dict[str, Any]:
-    cookie = split.cookie and {"Set-Cookie": split.cookie}
-    return omit_empty(set=dict(split.response_headers), add=cookie)
+    cookie = split.cookie and escape_values([("Set-Cookie", split.cookie)])
+    return omit_empty(set=escape_values(split.response_headers), add=cookie)
+
+
+def escape_values(headers: Iterable[tuple[str, str]]) -> dict[str, str]:
+    """Double each percent sign, because Envoy reads ``%NAME%`` in a header value as a variable."""
+    return {name: value.replace("%", "%%") for name, value in headers}
 
 
 def _build_mirror(mirror: WeightedBackend, reader: Reader) -> dict[str, Any]:

@@ -205,7 +205,9 @@ def _read_filters(route: Mapping[str, Any]) -> Iterator[Filter]:
 
 
 def _read_header_pairs(values: Mapping[str, Any] | None) -> tuple[tuple[str, str], ...]:
-    return tuple((str(name), str(value)) for name, value in (values or {}).items())
+    """Envoy reads a doubled percent sign as a single one."""
+    pairs = (values or {}).items()
+    return tuple((str(name), str(value).replace("%%", "%")) for name, value in pairs)
 
 
 def _read_redirect(raw: Mapping[str, Any]) -> Redirect:

@@ -159,4 +159,4 @@ def _build_redirect(ingress: KIngress, gateways: Sequence[str], reader: Reader) 
 
 
 def _set_request_headers(headers: Mapping[str, str]) -> dict[str, Any]:
-    return {"request": {"set": dict(headers)}} if headers else {}
+    return {"request": {"set": emit.escape_values(headers.items())}} if headers else {}

@@ -183,7 +183,6 @@ def test_a_rule_with_two_of_everything():
         - destination: {host: n.ns-n.svc.cluster.local, port: {number: 86}}
           percentage: {value: 100}
         rewrite: {uri: /new}
-        timeout: 0s
         retries: {attempts: 3}
     """)
 

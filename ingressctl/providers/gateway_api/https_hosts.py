@@ -7,9 +7,9 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from ingressctl.api.formats.mappings import get_mapping, list_items
+from ingressctl.api.formats.mappings import list_items
 from ingressctl.api.kserve import configmaps
-from ingressctl.api.refs import Ref
+from ingressctl.api.refs import Ref, ref_of
 from ingressctl.api.switches import Switch
 from ingressctl.core.kinds import GATEWAY
 from ingressctl.core.model import GatewayRef, Route
@@ -19,7 +19,7 @@ from ingressctl.core.snapshot import Reader
 from ingressctl.core.status import conditions
 from ingressctl.core.status.conditions import HOST_NOT_ON_GATEWAY
 from ingressctl.core.table import host_matches
-from ingressctl.providers.gateway_api import https_redirect, listeners
+from ingressctl.providers.gateway_api import https_redirect, listeners, route_attachment
 
 REASON = HOST_NOT_ON_GATEWAY
 _PUBLISHED = ("url", "template", "shared")
@@ -54,23 +54,29 @@ def has_listener(entry: str, host: str, namespace: str, reader: Reader) -> bool 
     for status in list_items(gateway.get("status"), "listeners"):
         if conditions.get_status(status, "ResolvedRefs") == "False":
             names.discard(str(status.get("name")))
-    if not names and get_mapping(gateway, "spec").get("allowedListeners"):
-        return None
     return bool(names)
 
 
 def describe_unserved(entry: str, hosts: Iterable[str], reader: Reader) -> str:
-    """Return a message about the first host without an HTTPS listener, or "".
+    """Return a message about the first host that no HTTPS listener serves for a route, or "".
 
-    A Gateway without any may be behind a load balancer that terminates TLS, and one that allows
-    ListenerSets may have more listeners.
+    A Gateway without any may be behind a load balancer that terminates TLS. A route that names the
+    Gateway does not attach to the listeners of its ListenerSets, which can still take its hosts.
     """
     namespace, _, name = entry.partition("/")
     gateway = reader.get(Ref(*GATEWAY, namespace, name))
-    if gateway is None or get_mapping(gateway, "spec").get("allowedListeners"):
+    if gateway is None:
         return ""
-    patterns = [item.hostname for item in listeners.merge(gateway, ()) if item.protocol == "HTTPS"]
-    for host in hosts if patterns else ():
-        if not any(host_matches(pattern, host.lower()) for pattern in patterns):
+    merged = route_attachment.list_all_listeners(gateway, reader)
+    secure = [item for item in merged if item.protocol == "HTTPS"]
+    for host in hosts if secure else ():
+        matching = [item for item in secure if host_matches(item.hostname, host.lower())]
+        chosen = [item for item in matching if not listeners.list_narrower(item, matching)]
+        if not chosen:
             return f"no HTTPS listener of Gateway {entry} has the host {host}; add one for it"
+        if all(item.owner != ref_of(gateway) for item in chosen):
+            return (
+                f"the host {host} belongs to {chosen[0]}, which does not serve the routes of "
+                f"Gateway {entry}; move that listener to the Gateway"
+            )
     return ""

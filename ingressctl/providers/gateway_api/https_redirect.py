@@ -37,8 +37,12 @@ class Ports(NamedTuple):
     def bind(
         self, entry: GatewayRef, ports: tuple[int, ...], served_by: Implementation
     ) -> list[GatewayRef]:
-        """Return the parents for some ports, by listener name if a parentRef cannot have a port."""
-        if served_by.lacks(Feature.PARENT_PORT):
+        """Return the parents for some ports.
+
+        They name listeners if the gateway supports no port in a parentRef, or if there are several
+        ports: in the standard channel, references to one Gateway must differ in `sectionName`.
+        """
+        if len(ports) > 1 or served_by.lacks(Feature.PARENT_PORT):
             return [replace(entry, listener=name) for port, name in self.listeners if port in ports]
         return [replace(entry, port=port) for port in ports]
 
@@ -120,8 +124,11 @@ def _report_ports(
     """Only a controller that serves KIngresses can read Gateways and so knows other ports."""
     served_by = implementations.load_configured(entry.name, reader)
     needed = (HTTP_PORT, HTTPS_PORT) if ports.http else (HTTPS_PORT,)
-    assumed = DEFAULT_PORTS.bind(entry, needed, served_by)
-    actual = ports.bind(entry, (*ports.http, *ports.https), served_by)
+    assumed = [
+        parent for port in needed for parent in DEFAULT_PORTS.bind(entry, (port,), served_by)
+    ]
+    offered = (*ports.http, *ports.https)
+    actual = [parent for port in offered for parent in ports.bind(entry, (port,), served_by)]
     is_standard = HTTPS_PORT in ports.https and set(assumed) <= set(actual)
     if not ports.https:
         yield report_missing_listener(owner, entry, hosts)

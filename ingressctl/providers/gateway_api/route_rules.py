@@ -102,7 +102,7 @@ def _read_grpc_match(raw: Raw) -> TableMatch:
         path = PathMatch("regex", f"/{service or '[^/]+'}/{method or '.+'}")
     else:
         path = PathMatch("exact" if method else "prefix", f"/{service}/{method or ''}")
-    return TableMatch(Match(path, tuple(map(_read_value_match, raw.get("headers") or ()))))
+    return TableMatch(Match(path, _read_header_matches(raw)))
 
 
 _PATHS = {"Exact": "exact", "PathPrefix": "prefix", "RegularExpression": "regex"}
@@ -111,7 +111,7 @@ _PATHS = {"Exact": "exact", "PathPrefix": "prefix", "RegularExpression": "regex"
 def _read_match(raw: Mapping[str, Any]) -> TableMatch:
     path = raw.get("path") or {}
     kind = _PATHS.get(path.get("type") or "PathPrefix", "prefix")
-    headers = tuple(_read_value_match(item) for item in raw.get("headers") or ())
+    headers = _read_header_matches(raw)
     query = tuple(_read_value_match(item) for item in raw.get("queryParams") or ())
     value = str(path.get("value") or "/")
     is_catch_all = kind == "prefix" and value == "/"
@@ -123,6 +123,14 @@ def _read_match(raw: Mapping[str, Any]) -> TableMatch:
         ),
         query=query,
     )
+
+
+def _read_header_matches(match: Raw) -> tuple[HeaderMatch, ...]:
+    """Of the entries whose names differ only in case, the specification counts only the first."""
+    by_name: dict[str, HeaderMatch] = {}
+    for header in map(_read_value_match, match.get("headers") or ()):
+        by_name.setdefault(header.name.lower(), header)
+    return tuple(by_name.values())
 
 
 def _read_value_match(item: Mapping[str, Any]) -> HeaderMatch:

@@ -73,6 +73,10 @@ class Implementation(Record):
     """The timeout of a rule that sets none, if it is known to have one."""
     health_check_policy: Kind | None = None
     """The kind that configures its health check, if that is GET / instead of the pods' probe."""
+    max_backends: int = 0
+    """The most backends in one rule, if it allows fewer than the CRD."""
+    rule_quota: int = 0
+    """The default quota of rules per Gateway. Each host, match and port of a route counts."""
 
     def lacks(self, feature: Feature) -> bool:
         """Return whether routes for this implementation must not use the feature."""
@@ -108,6 +112,8 @@ KNOWN = (
         unsupported=frozenset(
             {Feature.TIMEOUT, Feature.BACKEND_TIMEOUT, Feature.BACKEND_FILTERS, Feature.H2C_BACKEND}
         ),
+        max_backends=5,
+        rule_quota=100,
     ),
     Implementation(
         "gke",

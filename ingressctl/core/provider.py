@@ -13,6 +13,7 @@ from typing import TYPE_CHECKING, Any, Literal, Protocol, get_args, runtime_chec
 from typing_extensions import TypeVar
 
 from ingressctl.api.refs import Kind, Owner, Raw, Ref
+from ingressctl.api.schemas.acceptance import generated
 from ingressctl.core.model import Route
 from ingressctl.core.results.gateway_waits import GatewayWait
 from ingressctl.core.results.outcome import Finding
@@ -125,12 +126,19 @@ def empty_output() -> ProviderOutput:
     return ProviderOutput(Owner(Ref("", "", "", ""), "", ""))
 
 
-def reject_routes(owner: Owner, message: str) -> ProviderOutput:
+def reject_routes(owner: Owner, message: str, reason: str = "RouteLimitExceeded") -> ProviderOutput:
     """Return a failed output for routes that the API server or gateway would reject."""
     finding = Finding.of(codes.ROUTE_EXCEEDS_LIMIT, owner.ref, text=message)
-    return ProviderOutput(
-        owner, findings=(finding,), failure=message, failure_reason="RouteLimitExceeded"
-    )
+    return ProviderOutput(owner, findings=(finding,), failure=message, failure_reason=reason)
+
+
+def validate_output(output: ProviderOutput) -> ProviderOutput:
+    """Return the output, or a failed one if a cluster would reject any of its objects."""
+    shared = (item.body for item in output.shared.objects)
+    rejection = generated.find_rejection((*output.objects, *shared))
+    if rejection is None:
+        return output
+    return reject_routes(output.owner, rejection.message, rejection.reason)
 
 
 def concat_outputs(emissions: Iterable[ProviderOutput]) -> ProviderOutput:

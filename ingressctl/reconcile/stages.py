@@ -15,7 +15,7 @@ from datetime import datetime
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Owner, Raw, Ref, is_terminating, owner_of, ref_of, uid_of
 from ingressctl.core import losses
-from ingressctl.core.provider import ProviderOutput, empty_output
+from ingressctl.core.provider import ProviderOutput, empty_output, validate_output
 from ingressctl.core.results.outcome import PRUNE_PUBLIC, Outcome
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.interface import Reconcile
@@ -79,12 +79,14 @@ def restrict(built: Built, reader: Reader, now: datetime) -> Restricted:
 
 
 def translate(restricted: Restricted, reader: Reader, now: datetime) -> Translated:
-    """Have the provider emit its objects.
+    """Have the provider emit its objects, and validate them as the cluster would.
 
-    If it fails, nothing replaces the stored routes. They stay, and so are restricted in turn.
+    If either fails, nothing replaces the stored routes. They stay, and so are restricted in turn.
     """
     built, served = restricted.built, restricted.served
     output = _emit(served.outcome, built.policy, reader)
+    if built.policy.translator is Translator.PROVIDER:  # a source validates what it translates
+        output = validate_output(output)
     if output.failure:
         failed = replace(built, outcome=_mark_provider_failed(built.outcome, output))
         return Translated(built, restrict(failed, reader, now).served, output)

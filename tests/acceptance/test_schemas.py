@@ -31,7 +31,9 @@ def test_a_valid_object_is_accepted(name):
 def test_every_error_of_a_mutated_object_has_a_path_and_a_remedy(name):
     mutants = [mutations.mutate(name, seed)[0] for seed in range(500)]
     errors = [
-        item for obj in mutants for item in schema.validate(obj, kinds.SCHEMAS[kind_of(obj)][1])
+        item
+        for obj in mutants
+        for item in schema.validate(obj, kinds.load_schema(kind_of(obj)).schema)
     ]
     assert len(errors) > 100
     assert all(error.path.startswith(("spec", "metadata")) and error.remedy for error in errors)

@@ -74,12 +74,12 @@ def _check_routing_object(obj: Raw, ref: Ref) -> Iterator[Finding]:
     """The schemas are imported here, so that only an input with such an object pays for them."""
     from ingressctl.api.schemas import route_fields  # noqa: PLC0415
     from ingressctl.api.schemas.acceptance import schema  # noqa: PLC0415
-    from ingressctl.api.schemas.acceptance.kinds import SCHEMAS  # noqa: PLC0415
+    from ingressctl.api.schemas.acceptance.kinds import KINDS, load_schema  # noqa: PLC0415
 
     yield from _check_fields(obj, route_fields.FIELD_TREES.get(ref.group_kind))
     is_stub = ref.kind in ("Gateway", "VirtualService") and not get_spec(obj)
-    if ref.group_kind in SCHEMAS and not is_stub:
-        judge, expected = SCHEMAS[ref.group_kind]
+    if ref.group_kind in KINDS and not is_stub:
+        judge, expected = load_schema(ref.group_kind)
         for error in schema.validate(obj, expected)[: limits.MAX_FINDINGS]:
             yield Finding.of(
                 codes.INVALID_ROUTE,

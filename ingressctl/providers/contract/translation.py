@@ -13,7 +13,7 @@ from ingressctl.core.extensions import list_resources
 from ingressctl.core.kinds import SERVICE
 from ingressctl.core.model import GatewayRef, Route
 from ingressctl.core.passes import visibility
-from ingressctl.core.provider import Provider, ProviderOutput, get_traits
+from ingressctl.core.provider import Provider, ProviderOutput, get_traits, validate_output
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.core.table import Table
@@ -29,7 +29,7 @@ def emit(
         routes = tuple(map(_use_ingress_class, routes))
     reader = create_reader(provider, stored, domain)
     routes, _ = visibility.apply(routes, reader)
-    return provider.emit(routes, reads=reader)
+    return validate_output(provider.emit(routes, reads=reader))
 
 
 def _use_ingress_class(route: Route) -> Route:

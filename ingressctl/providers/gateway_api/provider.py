@@ -8,7 +8,6 @@ from types import MappingProxyType
 from ingressctl.api.gateway_features import ENVOY_GATEWAY, GENERIC, Implementation
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, ref_of
-from ingressctl.api.schemas import route_limits
 from ingressctl.api.switches import Switch
 from ingressctl.core import emitting, lowering
 from ingressctl.core.backend_metrics import COUNT_BACKENDS
@@ -102,9 +101,8 @@ class GatewayAPI(Extensions):
             for route in lowered
             for group in overflow.iter_groups(route)
         )
-        for obj in objects:
-            if violation := next(route_limits.find_http_route_violations(obj), ""):
-                return reject_routes(routes[0].owner, f"{ref_of(obj)}: {violation}")
+        if problem := next(_iter_backend_excess(lowered, reads), ""):
+            return reject_routes(routes[0].owner, problem)
         return ProviderOutput(
             routes[0].owner, objects, findings=tuple(dict.fromkeys(findings)), shared=grants
         )
@@ -159,6 +157,18 @@ def _load_implementation(group: HostGroup, reader: Reader) -> Implementation:
     """Return the implementation that is configured for the group's Gateway. A mesh has none."""
     named = (implementations.load_configured(entry.name, reader) for entry in group.entries)
     return next((gateway for gateway in named if gateway.name), GENERIC)
+
+
+def _iter_backend_excess(routes: Iterable[Route], reader: Reader) -> Iterator[str]:
+    """Yield a message for each split that the CRD accepts, but the Gateway's load balancer not."""
+    for group in (group for route in routes for group in route.groups):
+        count = max((len(rule.splits) for rule in group.rules), default=0)
+        served_by = _load_implementation(group, reader) if count > 1 else GENERIC
+        if 0 < served_by.max_backends < count:
+            yield (
+                f"a traffic split has {count} backends, and {served_by.title} allows at most "
+                f"{served_by.max_backends}; use at most {served_by.max_backends - 1} canaries"
+            )
 
 
 def _drop_sticky_rules(route: Route, reader: Reader) -> tuple[Route, tuple[Finding, ...]]:

@@ -13,12 +13,14 @@ from dataclasses import dataclass
 from datetime import UTC, datetime
 from functools import partial
 from typing import Any
+from unittest import mock
 
 import pytest
 import yaml
 
 from ingressctl.api.knative import ingresses
 from ingressctl.api.refs import Raw, Ref, controller_ref, ref_of
+from ingressctl.api.schemas.acceptance import generated
 from ingressctl.core.compat.differences import Compat
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Reader, Snapshot
@@ -41,6 +43,11 @@ PROVIDERS = {
 }
 NOW = datetime(2026, 1, 1, tzinfo=UTC)
 CASE_API = "cases/v1"
+UNSTORABLE = {
+    "probing-updated-ingress-while-endpoint-probing-in-progress": "port, which is 0",
+    **dict.fromkeys(("tls-already-configured", "tls-happy-tls", "tls-no-gateway"), "LONG-UID-HERE"),
+}
+"""Cases whose input only upstream's fake client stores, with the error that it causes."""
 
 
 @dataclass
@@ -97,7 +104,16 @@ def evaluate(run: CaseRun) -> list[str]:
     for pattern, reason in module.LEFT_OUT.items():
         if re.fullmatch(pattern, run.case["name"]):
             pytest.skip(f"left out: {reason}")
-    return module.evaluate(Case.load(run))
+    if run.case["name"] not in UNSTORABLE:
+        return module.evaluate(Case.load(run))
+    validate, cause = generated.find_rejection, UNSTORABLE[run.case["name"]]
+
+    def find_other_rejection(objects):
+        found = filter(None, (validate([obj]) for obj in objects))
+        return next((rejection for rejection in found if cause not in rejection.message), None)
+
+    with mock.patch.object(generated, "find_rejection", find_other_rejection):
+        return module.evaluate(Case.load(run))
 
 
 def translate(case: Case, passed: bool | HasPassed = True) -> Translation:

@@ -13,9 +13,9 @@ from typing import Any, NamedTuple
 from ingressctl.api.formats import spelling, type_advice
 from ingressctl.api.refs import Raw
 from ingressctl.api.refusals import FieldError
-from ingressctl.api.schemas.unknown_fields import UNCHECKED, FieldTree
 
 INT32_MAX = 2**31 - 1
+_USE_AT_MOST = "use at most "
 
 
 class Problem(NamedTuple):
@@ -175,9 +175,14 @@ def _limit_size(least: int, most: int, unit: str) -> Rule:
         if len(value) < least:
             yield Problem("is empty", "give it a value, or omit it if it is optional")
         elif len(value) > most:
-            yield Problem(f"has {len(value)} {unit}", f"use at most {most}")
+            yield Problem(f"has {len(value)} {unit}", f"{_USE_AT_MOST}{most}")
 
     return check
+
+
+def is_size_error(error: FieldError) -> bool:
+    """Return whether a value is only too long, or has too many items."""
+    return error.remedy.removeprefix(_USE_AT_MOST).isdecimal()
 
 
 def validate(obj: Raw, schema: Schema) -> list[FieldError]:
@@ -237,15 +242,3 @@ def _visit_mapping(value: Raw, schema: Schema, path: str, errors: list[FieldErro
 def _to_error(path: str, problem: Problem) -> FieldError:
     path = f"{path}.{problem.field}".strip(".")
     return FieldError(f"{path or 'the object'}, which {problem.text}", path, problem.remedy)
-
-
-def build_field_tree(schema: Schema) -> FieldTree:
-    """Return the field names that a schema knows."""
-    if schema.each is not None:
-        each = build_field_tree(schema.each)
-        return each if schema.type_name == "a list" else FieldTree(frozenset(), {}, each)
-    if schema.type_name != "a mapping":
-        return UNCHECKED
-    children = {name: build_field_tree(field) for name, field in schema.fields.items()}
-    nested = {name: tree for name, tree in children.items() if tree is not UNCHECKED}
-    return FieldTree(frozenset(children), nested)

@@ -10,10 +10,8 @@ from ingressctl.api.knative.ingresses import INGRESS_LABEL, KIngress, Rule, read
 from ingressctl.api.knative.keys import LAST_APPLIED
 from ingressctl.api.knative.names import build_child_metadata
 from ingressctl.api.refs import Raw
-from ingressctl.api.schemas import route_limits
 from ingressctl.core.model import GatewayRef
 from ingressctl.extensions.kingress import children
-from ingressctl.extensions.kingress.adapter import TranslationError
 from ingressctl.providers.gateway_api import emit
 
 VISIBILITY_LABEL = "networking.knative.dev/visibility"
@@ -37,10 +35,10 @@ def add_suffix(name: str, suffix: str) -> str:
 def build(
     ingress: KIngress, rule: Rule, name: str, parents: Iterable[GatewayRef], rules: Sequence[Raw]
 ) -> Raw:
-    """Return an HTTPRoute for the rule's hosts. Raises TranslationError if it is too large."""
+    """Return an HTTPRoute for the rule's hosts."""
     annotations = {key: text for key, text in ingress.annotations.items() if key != LAST_APPLIED}
     hosts = [] if "*" in rule.hosts else sorted(host.lower() for host in rule.hosts)
-    route = {
+    return {
         "apiVersion": emit.API_VERSION,
         "kind": "HTTPRoute",
         "metadata": build_child_metadata(
@@ -52,9 +50,6 @@ def build(
             "rules": list(rules),
         },
     }
-    if violation := next(route_limits.find_http_route_violations(route), ""):
-        raise TranslationError("RouteLimitExceeded", f"HTTPRoute {name}: {violation}")
-    return route
 
 
 def _build_labels(ingress: KIngress, rule: Rule) -> dict[str, str]:

@@ -12,6 +12,7 @@ from ingressctl.api.knative.ingresses import FINALIZER, KIngress
 from ingressctl.api.kserve.configmaps import ConfigError
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, is_terminating, ref_of
+from ingressctl.api.schemas.acceptance import generated
 from ingressctl.api.switches import Switch
 from ingressctl.core import findings
 from ingressctl.core.access.checks import REASONS
@@ -128,6 +129,9 @@ class _Reconciler:
         translation = self._adapter.translate(
             parts.for_adapter, reader=self._reads, has_passed=self._gateways.has_passed
         )
+        shared = (item.body for item in translation.shared.objects)
+        if rejection := generated.find_rejection((*translation.objects, *shared)):
+            raise TranslationError(rejection.reason, rejection.message)
         pending = parts.pending or translation.pending
         if parts.is_open and pending is None:
             # A backend that is not a revision passes the probes on the open route too.

@@ -9,6 +9,10 @@ from ingressctl.core.status import conditions
 from tests.simulator.pods import NEVER
 
 
+def _may_withhold_hosts(desired):
+    return bool(desired.sign) or not desired.is_graph_exposed
+
+
 class Health:
     """Watches the statuses and Events of the objects that the user wrote."""
 
@@ -19,6 +23,7 @@ class Health:
         self._is_excused = False
         self._has_new_stable = False
         self._bypassing_model = None
+        self._may_withhold = _may_withhold_hosts(desired)
         self._ready = {}
         cluster.api.watchers.append(self._watch)
         cluster.on_event = self._handle_event
@@ -26,6 +31,7 @@ class Health:
     def record_edit(self, desired):
         self._has_new_stable |= desired.stable != self._desired.stable
         self._desired = desired
+        self._may_withhold |= _may_withhold_hosts(desired)
         self._is_excused |= not self._is_healthy()
 
     def excuse(self):
@@ -36,6 +42,7 @@ class Health:
         """Forget the earlier manifests and faults."""
         self._is_excused = not self._is_healthy()
         self._has_new_stable = False
+        self._may_withhold = _may_withhold_hosts(self._desired)
 
     def _is_healthy(self):
         desired = self._desired
@@ -56,6 +63,8 @@ class Health:
         # controller repeats the warning for as long as that model is in the manifest.
         desired = self._desired
         can_bypass = self._has_new_stable or desired.stable == self._bypassing_model
+        if event.reason in ("NotPublished", "VisibilityIgnored") and self._may_withhold:
+            return
         if event.reason == "RolloutBypassed" and desired.mode == "Standard" and can_bypass:
             self._bypassing_model = desired.stable
         elif event.type == "Warning":

@@ -294,10 +294,10 @@ MODEL_BYPASSES_PLAN = define(
 )
 """Cause: A plan controls one canary, or in Knative mode one component. It cannot hold back an edit
 of a Standard-mode predictor or of its runtime, or of a ConfigMap or Secret that the pods read. It
-holds nothing back once it is removed or skipped. Files do not show which models a cluster has
-accepted, so there a revert is reported too.
+holds nothing back once it is removed or skipped. The webhook refuses such an edit of the service
+itself (IC7215), unless it skips the plan.
 
-Example: The new model was never a canary.
+Example: The new model skips the plan.
 
 ```diff
  apiVersion: serving.kserve.io/v1beta1
@@ -306,7 +306,8 @@ Example: The new model was never a canary.
    name: iris
    annotations:
      serving.kserve.io/deploymentMode: Standard
-     ingressctl.dev/rollout: "steps: [{weight: 10, pause: 5m}, {weight: 100}]"
+-    ingressctl.dev/rollout: "steps: [{weight: 10, pause: 5m}, {weight: 100}]"
++    ingressctl.dev/rollout: "{skip: INC-1, steps: [{weight: 10, pause: 5m}, {weight: 100}]}"
  spec:
    predictor:
 -    model: {modelFormat: {name: sklearn}, storageUri: gs://models/iris/1}
@@ -384,7 +385,7 @@ serve keep the old one. Only `minReplicas` and `maxReplicas` reach them.
 Fix: Put the model that serves back in the manifest. That needs no rollout.
 """
 
-EDIT_ESCAPES_PLAN = define(
+EDIT_REFUSED = define(
     "IC7215",
     "error",
     "the webhook refuses the edit",
@@ -727,7 +728,8 @@ Example: A bad canary was set to 0%. The next commit fixes the model and removes
 `canaryTrafficPercent`, so the bad revision gets 100% while the fix starts.
 
 Fix: Keep `canaryTrafficPercent` at 0 until the new revision is ready, and raise it in a second
-change. This is not needed if ingressctl manages the workloads under `--compat better`.
+change. This is not needed if ingressctl writes the routes or the workloads under `--compat
+better`.
 """
 
 GRACE_PERIOD_CUTS_REQUESTS = define(

@@ -70,10 +70,10 @@ def build_history(model, percent, retired, **numbers):
 
 @pytest.fixture
 def canary(tmp_path):
-    def edit(objects, words):
+    def edit(objects, words, setup="beside"):
         path, text = tmp_path / "m.yaml", yaml.safe_dump_all(objects)
         path.write_text(text)
-        done = run("canary", "m", *words.split(), "-f", path, "--beside", "kserve")
+        done = run("canary", "m", *words.split(), "-f", path, "--setup", setup)
         assert done.code == 0 or path.read_text() == text
         return done
 
@@ -137,9 +137,11 @@ def test_abort_says_that_a_manifest_has_no_revisions(canary):
 
 @pytest.mark.parametrize("words", ["promote", "set 50"])
 def test_the_share_cannot_rise_before_the_restored_model_is_ready(canary, words):
-    done = canary(build_history("v1", 0, None, latestRolledout=1), words)
+    history = build_history("v1", 0, None, latestRolledout=1)
+    done = canary(history, words, "kserve")
     assert done.code == 2
     assert "abandoned revision m-predictor-00002" in done.err
+    assert "has no traffic yet" in canary(history, words).err  # the webhook holds it
 
 
 @pytest.mark.parametrize("command", tiers.sample(["check", "preview"]))
@@ -161,5 +163,6 @@ def test_an_unsafe_revert_is_reported_against_files(tmp_path, command, before, a
         (tmp_path / name).mkdir()
         (tmp_path / name / "m.yaml").write_text(yaml.safe_dump(build_service(*version)))
     files = ("-f", tmp_path / "after", "--against", tmp_path / "before")
-    done = run(command, *files, "--beside", "kserve")
-    assert ("IC7290" in done.out + done.err) == is_reported
+    for setup in ("kserve", "beside"):  # beside KServe, the webhook holds the traffic
+        done = run(command, *files, "--setup", setup)
+        assert ("IC7290" in done.out + done.err) == (is_reported and setup == "kserve")

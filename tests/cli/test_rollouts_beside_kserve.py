@@ -21,6 +21,7 @@ from ingressctl.reconcile.admission import decisions
 from ingressctl.sources.kserve.canary_edits import actions
 from ingressctl.sources.kserve.rollouts import served_state
 from tests.cli.cli_runner import run
+from tests.refused_edits import allow_edit
 from tests.simulator.comparisons import WRONG
 from tests.simulator.kserve.rollouts import start
 from tests.simulator.manifests import PREREQUISITES, SERVICE
@@ -274,7 +275,8 @@ def test_a_model_that_changes_with_its_transformer(tmp_path, setup, old, new, ex
 
 def test_standard_mode_can_split_the_pair(tmp_path):
     old, new = (build_pair(version, version, mode="Standard") for version in (1, 2))
-    assert "cannot switch both" in preview(tmp_path, [old], new, "--setup", "ingressctl")
+    allowed = allow_edit(new, old)
+    assert "cannot switch both" in preview(tmp_path, [old], allowed, "--setup", "ingressctl")
 
 
 @pytest.mark.parametrize(("version", "expected"), [("v9", {"IC7221"}), ("v1", set())])

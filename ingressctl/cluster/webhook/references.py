@@ -1,6 +1,6 @@
-"""Fetch the services that an object refers to, which the webhook does not cache.
+"""Fetch the services that an object refers to, and its workloads, which the webhook does not cache.
 
-They only add warnings, so one that cannot be read in time is left out.
+A review works without them, so one that cannot be read in time is left out.
 """
 
 from __future__ import annotations
@@ -13,16 +13,18 @@ from ingressctl.api import dns
 from ingressctl.api.refs import Raw, Ref
 from ingressctl.cluster.client.api_errors import ApiStatusError
 from ingressctl.cluster.client.rest import RestClient, TransportError
+from ingressctl.core.kinds import DEPLOYMENT, SERVICE
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.interface import Source
 from ingressctl.reconcile.admission import decisions
+from ingressctl.reconcile.resources import kinds
 
 MAX_FETCHES = 64
 TIMEOUT_SECONDS = 1.0
 
 
 class ReferenceFetcher:
-    """Reads objects of the sources' kinds in the given namespaces; none means all."""
+    """Reads workloads and objects of the sources' kinds in the given namespaces; none means all."""
 
     def __init__(
         self, client: RestClient, sources: Sequence[Source], namespaces: Collection[str]
@@ -34,10 +36,11 @@ class ReferenceFetcher:
             for source in sources
             if not source.inputs.refers_to_sources
         }
+        self._uncached |= {kind: kinds.BY_IDENTITY[kind] for kind in (DEPLOYMENT, SERVICE)}
 
-    async def fetch(self, obj: Raw, reader: Reader) -> list[Raw]:
+    async def fetch(self, obj: Raw, old: Raw | None, reader: Reader) -> list[Raw]:
         """Return the objects that the checks of `obj` look for and `reader` lacks."""
-        refs = [ref for ref in decisions.list_references(obj, reader) if self._is_readable(ref)]
+        refs = list(filter(self._is_readable, decisions.list_references(obj, old, reader)))
         found: list[Raw] = []
         if refs:
             with suppress(TimeoutError):

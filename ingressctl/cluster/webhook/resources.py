@@ -21,7 +21,7 @@ from ingressctl.cluster.webhook import json_patch
 from ingressctl.cluster.webhook.messages import AdmissionRequest, AdmissionResponse
 from ingressctl.cluster.webhook.references import ReferenceFetcher
 from ingressctl.core import findings
-from ingressctl.core.kinds import CONFIG_MAP, DEPLOYMENT
+from ingressctl.core.kinds import CONFIG_MAP, DEPLOYMENT, KNATIVE_SERVICE
 from ingressctl.core.provider import Provider
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader
@@ -71,8 +71,17 @@ class ResourceWebhooks:
         if self._cache.misconfigured and not self._is_serving(obj):
             warning = f"not validated, because {self._config} is invalid; run ingressctl check"
             return AdmissionResponse(warnings=(warning,))
-        fetched = await self._references.fetch(obj, self._read_cache()) if self._references else ()
+        fetcher = self._references
+        fetched = await fetcher.fetch(obj, old, self._read_cache()) if fetcher else ()
         return _to_response(decisions.review_object(obj, old, self._read_cache().over(fetched)))
+
+    async def mutate_traffic(self, request: AdmissionRequest) -> AdmissionResponse:
+        """Keep KServe's update of a Knative Service from reviving an abandoned canary."""
+        obj, old = request.obj, request.old
+        if old is None or kind_of(obj) != KNATIVE_SERVICE or request.dry_run:
+            return AdmissionResponse()
+        stored = decisions.hold_traffic(obj, old, self._read_cache())
+        return AdmissionResponse(patch=tuple(json_patch.diff(obj, stored)))
 
     async def mutate_rollout(self, request: AdmissionRequest) -> AdmissionResponse:
         """Keep the fields of a hold on KServe's next revision, until they can go."""

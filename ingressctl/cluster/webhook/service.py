@@ -97,6 +97,8 @@ class AdmissionService:
             "/mutate": resources.mutate,
             "/validate": resources.validate,
         }
+        if config.settings.controller.shares_admission:
+            webhooks["/mutate-traffic"] = resources.mutate_traffic
         if config.settings.controller.drives_revisions:
             webhooks["/mutate-rollouts"] = resources.mutate_rollout
             webhooks["/mutate-routes"] = resources.mutate_route

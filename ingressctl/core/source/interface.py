@@ -149,6 +149,8 @@ class Admission(Record, kw_only=True):
     """Finds the webhook's warnings that depend on the stored version, which a create lacks."""
     review_edit: Callable[[Raw, Raw, Reader], Iterable[Finding]] | None = None
     """Returns the errors that refuse a harmful edit, given the new and the stored version."""
+    hold_traffic: Callable[[Raw, Raw, Reader], Raw] | None = None
+    """Returns the Knative Service to store, given another writer's update and the stored one."""
     check_configuration: Callable[[Raw, Reader], Iterable[Finding]] | None = None
     """Checks inferenceservice-config for the webhook. Errors deny the change."""
     rollouts: RolloutAdmission | None = None

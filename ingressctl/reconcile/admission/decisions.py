@@ -17,8 +17,9 @@ import orjson
 from ingressctl.api import limits
 from ingressctl.api.annotations.registry import ROUTED
 from ingressctl.api.formats import field_paths
+from ingressctl.api.kserve import route_labels
 from ingressctl.api.records import Record
-from ingressctl.api.refs import Raw, Ref, kind_of, ref_of
+from ingressctl.api.refs import Raw, Ref, kind_of, labels_of, ref_of
 from ingressctl.api.switches import Switch
 from ingressctl.core import findings
 from ingressctl.core.results.outcome import Finding
@@ -100,7 +101,9 @@ def review_edit(obj: Raw, old: Raw, reader: Reader) -> tuple[Finding, ...]:
     """Return the errors for an edit between two valid versions that is known to do harm."""
     source = registry.find_source(obj)
     review = source and source.admission.review_edit
-    return tuple(review(obj, old, reader)) if review else ()
+    if not review or admission_review.check_limits(old):  # reading it would be unbounded work
+        return ()
+    return tuple(review(obj, old, reader))
 
 
 def hold_revisions(obj: Raw, old: Raw | None, reader: Reader) -> tuple[Raw, Decision]:
@@ -121,12 +124,24 @@ def review_rollout(obj: Raw, old: Raw | None, reader: Reader) -> Decision:
     return Decision()
 
 
-def list_references(obj: Raw, reader: Reader) -> list[Ref]:
-    """Return the objects that could add warnings to a review, and that the reader lacks."""
+def hold_traffic(obj: Raw, old: Raw, reader: Reader) -> Raw:
+    """Return the Knative Service to store, so that an abandoned canary gains no traffic."""
+    owner = route_labels.find_owner(obj)
+    hold = registry.BY_KIND[owner.group_kind].admission.hold_traffic if owner else None
+    if hold is None or not reader.settings.selector.selects(labels_of(obj)):
+        return obj
+    return obj if admission_review.check_limits(obj) else hold(obj, old, reader)
+
+
+def list_references(obj: Raw, old: Raw | None, reader: Reader) -> list[Ref]:
+    """Return the objects that could change a review, and that the reader lacks."""
     source = registry.find_source(obj)
-    if source is None or not source.inputs.refers_to_sources or admission_review.check_limits(obj):
+    if source is None or admission_review.check_limits(obj):
         return []
-    _check_references(obj, reader)
+    if source.inputs.refers_to_sources:
+        _check_references(obj, reader)
+    if old is not None:
+        review_edit(obj, old, reader)
     return [
         Ref(*lookup.key)
         for lookup in reader.lookups

@@ -61,6 +61,7 @@ from ingressctl.sources.kserve.inferenceservice import (
     reconcile,
     views,
 )
+from ingressctl.sources.kserve.inferenceservice.workloads import knative_traffic
 from ingressctl.sources.kserve.pods import ca_bundle, names
 
 if TYPE_CHECKING:
@@ -263,6 +264,7 @@ INFERENCE_SERVICE = Source(
         check_references=access.check_references,
         check_write=rollouts.check_write,
         review_edit=refusals.review,
+        hold_traffic=knative_traffic.hold_kserve_update,
         check_configuration=configuration.check_kserve_config,
     ),
     checks=Checks(

@@ -18,6 +18,7 @@ from ingressctl.core.snapshot import Reader
 from ingressctl.core.status import route_status
 from ingressctl.plan.simulate import engine, kserve_controller
 from ingressctl.reconcile import registry
+from ingressctl.reconcile.admission import decisions
 from ingressctl.sources.kserve.inferenceservice.workloads import knative_traffic
 from ingressctl.sources.kserve.inferenceservice.workloads.knative_services import (
     SERVICE_ANNOTATIONS,
@@ -46,6 +47,8 @@ class KServe:
         """The seconds for which each reconcile stays in the queue."""
         self.watches_runtimes = True
         """KServe before 0.16 does not."""
+        self.has_webhook = True
+        """Whether ingressctl's webhook sees the updates of Knative Services."""
         self._is_stopped = False
         self._cluster, self._api = cluster, cluster.api
         self._queued, self._tasks, self._bodies = set(), {}, {}
@@ -104,6 +107,10 @@ class KServe:
     def _write(self, ref, body):
         """Create or update an object, or delete it if there is no body."""
         exists = ref in self._api.objects
+        if body and exists and ref.group_kind == KNATIVE_SERVICE and self.has_webhook:
+            settings = self._cluster.installation.settings
+            reader = Reader(self._cluster.snapshot, settings, providers={})
+            body = decisions.hold_traffic(body, self._api.objects[ref], reader)
         if body is None and exists:
             self.writes.append(Write("delete", ref))
             self._api.remove(ref)

@@ -9,13 +9,10 @@ from collections.abc import Iterable, Iterator
 
 from ingressctl.api.formats.mappings import omit_keys
 from ingressctl.api.kserve import rollouts
-from ingressctl.api.kserve.configmaps import ConfigError
-from ingressctl.api.kserve.inferenceservices import FieldTypeError
 from ingressctl.api.kserve.rollout_plans import Plan
 from ingressctl.api.kserve.rollouts import PLAN_ANNOTATION, PLAN_PATH, Progress
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, annotations_of
-from ingressctl.api.traffic import FULL_PERCENT
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.finding_codes import codes
@@ -25,9 +22,9 @@ from ingressctl.sources.kserve.checks import (
     plan_copies,
     rollout_outages,
 )
-from ingressctl.sources.kserve.inferenceservice import validation
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
 from ingressctl.sources.kserve.inferenceservice.status import revisions
+from ingressctl.sources.kserve.refusals import plan_edits, rules
 from ingressctl.sources.kserve.rollouts import (
     acceptance,
     gate_metrics,
@@ -41,7 +38,7 @@ from ingressctl.sources.kserve.rollouts import (
 def review(obj: Raw, old: Raw | None, reader: Reader) -> Iterator[Finding]:
     """Yield the webhook's warnings: the plan's obstacles, and the findings of `check`."""
     obj = {**obj, "status": (old or {}).get("status") or {}}
-    scope, plan = _build_scope(obj, reader), rollouts.read_plan(obj)
+    scope, plan = rules.build_scope(obj, reader), rollouts.read_plan(obj)
     if scope and plan:
         blocked = obstacles.check_transformer(scope) if scope.service.canaries else None
         ignored = obstacles.check_controller(scope)
@@ -57,7 +54,7 @@ def review(obj: Raw, old: Raw | None, reader: Reader) -> Iterator[Finding]:
 
 def check(obj: Raw, old: Raw, reader: Reader) -> Iterator[Finding]:
     """Compare an edited service with the stored one. Both need defaults and the stored status."""
-    before, after = _build_scope(old, reader), _build_scope(obj, reader)
+    before, after = rules.build_scope(old, reader), rules.build_scope(obj, reader)
     if not (before and after) or obstacles.check_controller(after):
         return
     yield from plan_copies.check_edit(before, after)
@@ -67,7 +64,8 @@ def check(obj: Raw, old: Raw, reader: Reader) -> Iterator[Finding]:
         yield from _check_other_components(before, after, plan)
         yield from rollout_outages.check_edit(before, after, plan)
     else:
-        yield from _check_removal(before, after)
+        yield from plan_edits.check_predictor(before, after)
+    yield from plan_edits.check_release(before, after)
     if progress := rollouts.read_progress(old):
         yield from _check_canary(before, after, plan, progress)
         yield from _check_overload(before, after, progress)
@@ -139,7 +137,7 @@ def _check_promotion(
 
 def check_surroundings(obj: Raw, reader: Reader, previous: Snapshot | None) -> Iterator[Finding]:
     """Report what undermines a plan from outside. `previous` is the state before a change."""
-    scope = _build_scope(obj, reader) if rollouts.read_plan(obj) else None
+    scope = rules.build_scope(obj, reader) if rollouts.read_plan(obj) else None
     if scope is None or obstacles.check_controller(scope):
         return
     old = previous.get(scope.service.ref) if previous else None
@@ -163,18 +161,6 @@ def _check_gates(scope: ServiceScope, plan: Plan) -> Iterable[Finding]:
     """
     found, obstacle = gate_metrics.check(scope, plan, plan.component)
     return found if obstacle else ()
-
-
-def _build_scope(obj: Raw, reader: Reader) -> ServiceScope | None:
-    """Return None for an invalid service or configuration, which has findings of its own."""
-    scope = scopes.build(obj, reader)
-    if scope is None or target.find_errors(scope.service, scope.mode):  # even of a stopped service
-        return None
-    try:
-        scope.load_ingress()
-        return None if validation.find_errors(scope.service, scope.mode, reader) else scope
-    except (FieldTypeError, ConfigError):
-        return None
 
 
 def _identify_in_spec(scope: ServiceScope, progress: Progress) -> str:
@@ -235,41 +221,17 @@ def _check_other_components(
             yield finding.lower_if(name != "predictor")
 
 
-def _check_removal(before: ServiceScope, after: ServiceScope) -> Iterator[Finding]:
-    """Report an unaccepted model that the predictor gets in the edit which removes the plan."""
-    plan = rollouts.read_plan(before.service.raw)
-    if plan is None or revisions.get_percent(after.service.raw, "predictor") < FULL_PERCENT:
-        return
-    old, new = (model_identity.identify_component(scope, "predictor") for scope in (before, after))
-    if old != new and not _is_accepted(after, plan, new):
-        problem = "one change removes the plan and gives the predictor another model"
-        remedy = "keep the plan; for an urgent fix, add skip: REASON to it"
-        yield _report_bypass(after, "spec.predictor", problem, remedy)
-
-
 def _check_release(after: ServiceScope, progress: Progress) -> Iterator[Finding]:
-    """Report a model that gains traffic because the plan no longer controls its canary."""
-    if not after.is_standard:
-        percent = revisions.get_percent(after.service.raw, progress.canary)
-    else:
-        canaries = after.service.canaries
-        percent = sum(
-            item.trafficPercent for item in canaries if item.predictor.name == progress.canary
+    """Report a canary that leaves its plan with traffic, where files hide how its rollout went."""
+    is_pinned = after.reader.settings.controller.drives_revisions and not after.is_standard
+    percent = plan_edits.get_percent(after, progress.canary)
+    if percent and after.is_fresh and not is_pinned:
+        problem = (
+            f"without the plan, the model of {progress.canary} gets {percent}% even if it was "
+            "rolled back, which files do not show"
         )
-    is_refused = after.reader.settings.controller.drives_revisions and not after.is_standard
-    if is_refused or not percent:
-        return
-    if after.is_fresh:
-        state = "even if it was rolled back, which files do not show"
-    elif progress.phase == "RolledBack":
-        state = "although it was rolled back"
-    elif progress.phase == "Progressing" and percent > progress.weight:
-        state = "although its rollout has not finished"
-    else:
-        return
-    problem = f"without the plan, the model of {progress.canary} gets {percent}% {state}"
-    remedy = "keep the plan, or revert the model in the same change"
-    yield _report_bypass(after, "metadata.annotations", problem, remedy)
+        remedy = "keep the plan, or revert the model in the same change"
+        yield _report_bypass(after, "metadata.annotations", problem, remedy)
 
 
 def _check_rejected(

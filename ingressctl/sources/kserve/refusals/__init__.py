@@ -4,8 +4,8 @@ A *rule* compares the stored service with the edited one, and yields a finding f
 the safe edits as its help. `rules` lists them, and `consent` turns their findings into refusals
 that an annotation lifts for one edit. The webhook, `check` and `preview` all call `rules.review`.
 
-A rule never sees a create, a restore or a service that is being deleted. It must itself let an
-abort and a return to the serving model pass, and yield nothing for a harm that the stored service
-already has. The webhook caches the configuration, the runtimes and the graphs, and fetches the
-Services and Deployments that a rule looks up. A rule must work without those two.
+A create, a restore and a service that is being deleted are never refused. A rule must itself let
+an abort and a return to the serving model pass, and yield nothing for a harm that the stored
+service already has. The webhook caches the configuration, the runtimes and the graphs, and fetches
+the Services and Deployments that a rule looks up. A rule must work without those two.
 """

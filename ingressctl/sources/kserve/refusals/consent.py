@@ -11,11 +11,12 @@ from collections.abc import Iterable
 
 import msgspec
 
+from ingressctl.api import backups
 from ingressctl.api.annotations.keys import ALLOW_EDIT
 from ingressctl.api.formats.mappings import get_mapping, list_items, omit_keys
 from ingressctl.api.kserve.inferenceservices import COMPONENTS, STOP_ANNOTATION
 from ingressctl.api.kserve.rollouts import PLAN_ANNOTATION
-from ingressctl.api.refs import Raw, annotations_of, ref_of
+from ingressctl.api.refs import Raw, annotations_of, is_terminating, ref_of
 from ingressctl.core import findings
 from ingressctl.core.results.outcome import Finding
 from ingressctl.finding_codes import codes
@@ -25,7 +26,7 @@ from ingressctl.sources.kserve.inferenceservice.podspec import model_fields, pre
 def refuse(harms: Iterable[Finding], obj: Raw, old: Raw) -> tuple[Finding, ...]:
     """Return an error for each harm of the edit from `old` to `obj`, or none if it is allowed."""
     found = tuple(harms)
-    if not found:
+    if not found or is_terminating(old) or _is_restore(obj, old):
         return ()
     edit = identify_edit(obj, old)
     if edit in annotations_of(obj).get(ALLOW_EDIT, "").split():
@@ -33,7 +34,7 @@ def refuse(harms: Iterable[Finding], obj: Raw, old: Raw) -> tuple[Finding, ...]:
     way_out = f"to apply this one edit anyway, add the annotation {ALLOW_EDIT}: {edit} to it"
     return tuple(
         Finding.of(
-            codes.EDIT_ESCAPES_PLAN,
+            codes.EDIT_REFUSED,
             *harm.refs,
             path=harm.path,
             problem=f"{findings.format_message(harm)} ({harm.code})",
@@ -41,6 +42,10 @@ def refuse(harms: Iterable[Finding], obj: Raw, old: Raw) -> tuple[Finding, ...]:
         )
         for harm in found
     )
+
+
+def _is_restore(obj: Raw, old: Raw) -> bool:
+    return backups.get_restore_name(obj) not in ("", backups.get_restore_name(old))
 
 
 def identify_edit(obj: Raw, old: Raw) -> str:

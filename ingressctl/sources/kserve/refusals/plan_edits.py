@@ -80,7 +80,7 @@ def check_release(before: ServiceScope, after: ServiceScope) -> Iterator[Finding
     canary = target.select_canary(before.service, before.mode, plan)
     if not canary or (kept and target.select_canary(after.service, after.mode, kept) == canary):
         return
-    if not (percent := _get_percent(after, canary)):
+    if not (percent := get_percent(after, canary)):
         return  # an abort
     history = acceptance.load_history(before, plan)
     if state := _describe_unaccepted(before, after, canary, history):
@@ -95,7 +95,7 @@ def _describe_unaccepted(
     before: ServiceScope, after: ServiceScope, canary: str, history: History
 ) -> str:
     """Return why the canary's model must not get the share in its spec, or "" if it may."""
-    record, progress, percent = history.record, history.progress, _get_percent(after, canary)
+    record, progress, percent = history.record, history.progress, get_percent(after, canary)
     written = model_identity.identify_canary(after, canary)
     model = record.assume_digest(written, progress)
     if not (model and record.accepted) or model in record.accepted:
@@ -114,7 +114,8 @@ def _describe_unaccepted(
     return "" if is_manual_canary else "although it has had no rollout"
 
 
-def _get_percent(scope: ServiceScope, canary: str) -> int:
+def get_percent(scope: ServiceScope, canary: str) -> int:
+    """Return the share that the spec gives to a canary or to a component's latest revision."""
     if not target.get_spec(scope.service, scope.mode, canary):
         return 0
     if not scope.is_standard:

@@ -4,12 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable
 
-from ingressctl.api import backups
 from ingressctl.api.annotations.keys import ALLOW_EDIT
 from ingressctl.api.kserve import inferenceservices
 from ingressctl.api.kserve.configmaps import ConfigError
 from ingressctl.api.kserve.inferenceservices import FieldTypeError
-from ingressctl.api.refs import Raw, annotations_of, is_terminating, kind_of
+from ingressctl.api.refs import Raw, annotations_of, kind_of
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader
 from ingressctl.finding_codes import codes
@@ -48,24 +47,20 @@ def _find_harms(obj: Raw, old: Raw, reader: Reader) -> list[Finding]:
     settings = reader.settings
     if settings.has_only_rollouts or not settings.controller.routes.reads_extensions:
         return []  # no webhook of ingressctl runs these rules
-    if kind_of(obj) != inferenceservices.KIND or is_terminating(old) or _is_restore(obj, old):
+    if kind_of(obj) != inferenceservices.KIND:
         return []
     # A write cannot change the status. A manifest has none, but its edit has a simulated one.
     status = old.get("status") or obj.get("status") or {}
     metadata = {**old["metadata"], **obj["metadata"]}
     metadata |= {key: obj["metadata"].get(key) or {} for key in ("labels", "annotations")}
-    before = _build_scope({**old, "status": status}, reader)
-    after = _build_scope({**obj, "metadata": metadata, "status": status}, reader)
+    before = build_scope({**old, "status": status}, reader)
+    after = build_scope({**obj, "metadata": metadata, "status": status}, reader)
     if not (before and after) or before.mode != after.mode:
         return []
     return [harm for rule in RULES for harm in rule(before, after)]
 
 
-def _is_restore(obj: Raw, old: Raw) -> bool:
-    return backups.get_restore_name(obj) not in ("", backups.get_restore_name(old))
-
-
-def _build_scope(obj: Raw, reader: Reader) -> ServiceScope | None:
+def build_scope(obj: Raw, reader: Reader) -> ServiceScope | None:
     """Return None for an invalid service or configuration, which has findings of its own."""
     scope = scopes.build(obj, reader)
     if scope is None or target.find_errors(scope.service, scope.mode):  # even of a stopped service

@@ -1,4 +1,7 @@
-{{- if and (include "ingressctl.webhook.enabled" .) (or (ne .Values.beside "kserve") .Values.knativeServing.enabled (has "rollouts" .Values.write)) }}
+{{- $isEnabled := include "ingressctl.webhook.enabled" . }}
+{{- $isBeside := eq .Values.beside "kserve" }}
+{{- $holdsTraffic := and $isBeside (has "routes" .Values.write) .Values.knative.enabled }}
+{{- if and $isEnabled (or (not $isBeside) $holdsTraffic .Values.knativeServing.enabled (has "rollouts" .Values.write)) }}
 apiVersion: admissionregistration.k8s.io/v1
 kind: MutatingWebhookConfiguration
 metadata:
@@ -12,6 +15,22 @@ webhooks:
 {{- include "ingressctl.webhook.resources" (dict "root" . "path" "/mutate") }}
 {{- if has "rollouts" .Values.write }}
 {{ include "ingressctl.webhook.rollouts" (dict "root" . "path" "/mutate-rollouts") }}
+{{- end }}
+{{- if $holdsTraffic }}
+# Keeps the traffic off an abandoned canary while KServe's next revision starts. Without a replica,
+# KServe's own split applies.
+{{ include "ingressctl.webhook.entry" (dict "root" . "name" "canary-traffic" "path" "/mutate-traffic" "optional" true) }}
+  rules:
+  - {apiGroups: [serving.knative.dev], apiVersions: [v1], resources: [services], operations: [UPDATE]}
+  objectSelector:
+    matchExpressions:
+    - {key: serving.kserve.io/inferenceservice, operator: Exists}
+  matchConditions:
+  - name: has-canary
+    expression: has(oldObject.spec.traffic) && oldObject.spec.traffic.exists(target, has(target.revisionName))
+  # KServe applies Knative's defaults with a dry run, so only its real update shows a new template.
+  - name: not-dry-run
+    expression: "!has(request.dryRun) || !request.dryRun"
 {{- end }}
 {{- if has "workloads" .Values.write }}
 {{- range $source, $label := (include "ingressctl.webhook.registry" . | fromYaml).podLabels }}

@@ -75,9 +75,13 @@ def _is_rollback(knative: Status, targets: Iterable[Raw]) -> bool:
 
 
 def holds_traffic(reader: Reader) -> bool:
-    """Return whether the controller keeps traffic off an old canary while a revision starts."""
-    hands_over = reader.settings.controller.workloads.hands_over_traffic
-    return reader.is_enabled(Switch.SKIP_ROLLED_BACK_REVISION) and hands_over
+    """Return whether ingressctl keeps traffic off an old canary while a revision starts.
+
+    Beside KServe, its webhook does so.
+    """
+    controller = reader.settings.controller
+    can_hold = controller.workloads.hands_over_traffic or controller.shares_admission
+    return reader.is_enabled(Switch.SKIP_ROLLED_BACK_REVISION) and can_hold
 
 
 def get_percent(service: Raw, component: str) -> int:

@@ -11,6 +11,7 @@ from typing import Any
 
 from ingressctl.api import dns
 from ingressctl.api.formats.mappings import get_mapping, list_items, omit_keys
+from ingressctl.api.kserve import route_pins
 from ingressctl.api.kserve.inferenceservices import (
     PREVIOUS_TAG,
     TAG_ANNOTATION,
@@ -28,7 +29,10 @@ from ingressctl.core.routing import knative_hosts
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.status import conditions
 from ingressctl.finding_codes import codes
-from ingressctl.sources.kserve.inferenceservice.status.revisions import get_latest_percent
+from ingressctl.sources.kserve.inferenceservice.status.revisions import (
+    get_latest_percent,
+    holds_traffic,
+)
 
 LATEST = "latest"
 
@@ -80,6 +84,23 @@ def hold_until_ready(desired: Raw, stored: Raw, rolled_out: str) -> Raw:
     stable = previous[0] if previous else {"latestRevision": False, "revisionName": rolled_out}
     traffic = [{**latest, "percent": 0}, {**stable, "percent": FULL_PERCENT}]
     return {**desired, "spec": {**desired["spec"], "traffic": traffic}}
+
+
+def hold_kserve_update(desired: Raw, stored: Raw, reader: Reader) -> Raw:
+    """Return the Knative Service to store when KServe gives `latest` a higher share.
+
+    KServe repeats its update whenever the Knative Service's status changes, so the hold ends by
+    itself once the new revision is ready. Nothing is recorded, and nothing needs to be undone.
+    """
+    if not holds_traffic(reader) or route_pins.get_stable(stored):  # a pin overrides the traffic
+        return desired
+    targets = route_pins.list_targets(desired)
+    named = (target.get("revisionName") for target in (*targets, *route_pins.list_targets(stored)))
+    stable = next(filter(None, named), "")
+    is_raised = get_latest_percent(desired) > get_latest_percent(stored)
+    if not (stable and is_raised and targets and targets[0].get("latestRevision")):
+        return desired
+    return hold_until_ready(desired, stored, stable)
 
 
 def can_reach_unwanted_revision(desired: Raw, stored: Raw, rolled_out: str) -> bool:

@@ -16,6 +16,7 @@ from ingressctl.finding_codes import codes
 from ingressctl.sources.kserve.inferenceservice.podspec import model_fields
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
 from ingressctl.sources.kserve.inferenceservice.views import DISABLE_AUTO_UPDATE
+from ingressctl.sources.kserve.refusals import consent
 from ingressctl.sources.kserve.rollouts import model_identity, scopes, target
 
 _SKIP_REMEDY = "add skip: REASON to the plan to accept the model unchecked"
@@ -44,7 +45,8 @@ def review(obj: Raw, old: Raw | None, reader: Reader) -> Iterator[Finding]:
     before, after = _build_scopes(obj, old, reader)
     if after is None:
         problem = "the service or KServe's configuration cannot be read"
-        yield _refuse(obj, "", problem, "run ingressctl check to find the invalid field")
+        remedy = "run ingressctl check to find the invalid field"
+        yield Finding.of(codes.EDIT_REFUSED, ref_of(obj), problem=problem, remedy=remedy)
         return
     is_plan_new = before is None or _get_plan_text(before) != _get_plan_text(after)
     errors = target.find_errors(after.service, after.mode)
@@ -52,10 +54,13 @@ def review(obj: Raw, old: Raw | None, reader: Reader) -> Iterator[Finding]:
     if errors and (is_plan_new or held):
         yield Finding.of_error(codes.REJECTED_AT_ADMISSION, ref_of(obj), errors[0])
         return
-    if before and held:
-        yield from _check_exit(before, after, held, is_kept=held == component)
-    if before and component:
-        yield from _check_new_model(before, after, component)
+    if not (old and before):
+        return
+    harms = (
+        *(_check_exit(before, after, held, is_kept=held == component) if held else ()),
+        *(_check_new_model(before, after, component) if component else ()),
+    )
+    yield from consent.refuse(harms, obj, old)
 
 
 def _build_scopes(
@@ -131,6 +136,8 @@ def _check_exit(
     old, obj = before.service.raw, after.service.raw
     if not after.get_component_spec(component):
         return  # no request reaches a component that was removed
+    if not is_kept and _is_reverted(before, after, component):
+        return  # the pin stays until that model's revision is ready
     if not is_kept:
         path, action = rollouts.PLAN_PATH, "removing the plan"
     elif after.service.stopped and not (before.service.stopped or _is_skipped(before, after)):
@@ -146,7 +153,15 @@ def _check_exit(
     else:
         return
     problem = f"{action} would give all traffic to a model of the {component} that is not accepted"
-    yield _refuse(obj, path, problem, f"{remedy}; or {_SKIP_REMEDY}")
+    yield _report(obj, path, problem, f"{remedy}; or {_SKIP_REMEDY}")
+
+
+def _is_reverted(before: ServiceScope, after: ServiceScope, component: str) -> bool:
+    """Return whether an edit returns a pinned component to its last accepted model."""
+    record = model_records.parse(get_mapping(before.service.status, "annotations"))
+    old, new = (model_identity.hash_own_spec(scope, component) for scope in (before, after))
+    is_pinned = bool(rollout_pins.get_pinned(before.service.raw, component))
+    return is_pinned and record is not None and old != new == record.accepted_spec
 
 
 def _check_new_model(
@@ -167,7 +182,7 @@ def _check_new_model(
     else:
         return
     if not _has_same_model(before, after, component):
-        yield _refuse(after.service.raw, f"spec.{component}", problem, remedy)
+        yield _report(after.service.raw, f"spec.{component}", problem, remedy)
 
 
 def _is_unguarded(scope: ServiceScope, component: str) -> bool:
@@ -179,7 +194,7 @@ def _is_unguarded(scope: ServiceScope, component: str) -> bool:
     return bool(scope.get_component_status(component).get("latestReadyRevision")) and not is_guarded
 
 
-def _refuse(obj: Raw, path: str, problem: str, remedy: str) -> Finding:
+def _report(obj: Raw, path: str, problem: str, remedy: str) -> Finding:
     return Finding.of(
-        codes.EDIT_ESCAPES_PLAN, ref_of(obj), path=path, problem=problem, remedy=remedy
+        codes.MODEL_BYPASSES_PLAN, ref_of(obj), path=path, problem=problem, remedy=remedy
     )

@@ -42,7 +42,8 @@ def test_a_pin_may_end_only_while_the_accepted_model_serves(annotations, stored,
     service = Service(predictor="v1")
     service.commit(predictor=stored)
     service.settle()
-    assert review(service, annotations, applied) == codes
+    is_return = (stored, applied) == ("v2", "v1") and not annotations  # the pin outlasts it
+    assert review(service, annotations, applied) == ([] if is_return else codes)
     assert review(service, PLANNED, applied) == []
 
 

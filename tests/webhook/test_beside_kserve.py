@@ -1,0 +1,52 @@
+"""Beside KServe, a running replica holds a reverted canary's traffic, and reads the workloads."""
+
+import pytest_asyncio
+
+from ingressctl.api.formats.merge_patch import apply_merge_patch
+from ingressctl.api.kserve import route_pins
+from ingressctl.api.kserve.route_labels import SERVICE_LABEL
+from ingressctl.core.settings import Settings
+from tests.apiserver import replica
+from tests.webhook.harness import running_webhooks
+from tests.webhook.test_server import service
+
+STABLE = {"latestRevision": False, "revisionName": "iris-predictor-00001", "percent": 100}
+
+
+@pytest_asyncio.fixture
+async def beside(server, kubeconfig):
+    config = replica.build_config(settings=Settings().with_setup("beside"))
+    async with running_webhooks(kubeconfig, config) as caller:
+        yield caller
+
+
+def build_knative_service(image, *traffic):
+    metadata = {"name": "iris-predictor", "namespace": "team-a", "labels": {SERVICE_LABEL: "iris"}}
+    spec = {"template": {"spec": {"containers": [{"image": image}]}}, "traffic": list(traffic)}
+    kind = {"apiVersion": "serving.knative.dev/v1", "kind": "Service"}
+    return {**kind, "metadata": metadata, "spec": spec}
+
+
+async def test_only_the_real_update_of_an_unpinned_service_is_held(beside):
+    latest = {"latestRevision": True, "percent": 0}
+    aborted = build_knative_service("bad", latest, {**STABLE, "tag": "prev"})
+    aborted["status"] = {"latestCreatedRevisionName": "iris-predictor-00002"}
+    revert = build_knative_service("good", {**latest, "percent": 100})
+
+    held = await beside.mutate(revert, aborted, "/mutate-traffic")
+    assert held["spec"]["traffic"] == [latest, STABLE]
+    assert await beside.mutate(held, aborted, "/mutate-traffic") == held  # a reinvocation
+    assert await beside.mutate(revert, aborted, "/mutate-traffic", dryRun=True) == revert
+    pinned = apply_merge_patch(aborted, route_pins.build_mark("iris-predictor-00001"))
+    assert await beside.mutate(revert, pinned, "/mutate-traffic") == revert
+
+
+async def test_a_rename_is_refused_unless_the_deployment_has_no_pod(server, beside):
+    old = service()
+    new = service(name="green", sklearn={"storageUri": "s3://m/2"})
+    metadata = {"name": "iris-predictor", "namespace": "team-a"}
+    deployment = {"apiVersion": "apps/v1", "kind": "Deployment", "metadata": metadata}
+    for pods in (1, 0):
+        server.put({**deployment, "status": {"availableReplicas": pods}})
+        response = await beside.review("/validate", new, old)
+        assert ("IC7401" in str(response), response["allowed"]) == (bool(pods), not pods)

@@ -32,7 +32,7 @@ SETS: Mapping[str, Mapping[str, Any]] = {
         "gateway": {"secondHop": {"enabled": True}},
     },
     "serving beside kserve": {**helm.load_values("beside-kserve"), **SERVING},
-    "namespaced serving": {"namespaces": list(TEAMS), "webhook": {"enabled": True}, **SERVING},
+    "namespaced serving": {"namespaces": list(TEAMS), **SERVING},
     **{name: {"providers": [name]} for name in PROVIDERS},
     "forced": {"providers": ["istio", "gateway_api"], "provider": "gateway_api"},
     "workloads": {"write": ["routes", "workloads"], "beside": ""},

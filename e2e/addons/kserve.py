@@ -83,6 +83,16 @@ def configure(bed: Bed, **ingress: Any) -> None:
     bed.kubectl("patch", *_CONFIG, "--type=merge", "-p", json.dumps(patch))
 
 
+def keep_off_pods(bed: Bed, annotation: str) -> None:
+    """Keep KServe from copying an annotation to the pods, which an edit of it would replace."""
+    stored = json.loads(
+        bed.kubectl("get", *_CONFIG, "-o=jsonpath={.data.inferenceService}") or "{}"
+    )
+    stored.setdefault("serviceAnnotationDisallowedList", []).append(annotation)
+    patch = {"data": {"inferenceService": json.dumps(stored)}}
+    bed.kubectl("patch", *_CONFIG, "--type=merge", "-p", json.dumps(patch))
+
+
 def load(name: str) -> list[Object]:
     """Return the objects in a file of the tester's folder."""
     text = (find_folder() / name).read_text("utf-8")

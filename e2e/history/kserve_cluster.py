@@ -16,6 +16,7 @@ from e2e.history.installations import Installation
 from e2e.knative import network_layers
 from e2e.mesh import scenarios
 from e2e.pods import shell
+from ingressctl.api.annotations.keys import ALLOW_EDIT
 
 GATEWAY = f"{istio.NAMESPACE}/kserve-ingress-gateway"
 INSTALLATION = Installation(
@@ -91,6 +92,7 @@ def _add_gateway(bed: Bed) -> None:
 def take_over(bed: Bed) -> None:
     """Turn off KServe's routing, and run ingressctl beside it."""
     kserve.configure(bed, disableIngressCreation=True, disableIstioVirtualHost=True)
+    kserve.keep_off_pods(bed, ALLOW_EDIT)
     chart.install(bed, helm.load_values("beside-kserve") | {"replicas": 1})
     chart.wait_for_release(bed)
 

@@ -18,12 +18,14 @@ from e2e.history.load import RATE, TIMEOUT_SECONDS, Failure
 from e2e.history.runner import History
 from e2e.history.service import GRAPH, MODES, NAME, Service
 from e2e.history.steps import State
+from ingressctl.api.annotations.keys import ALLOW_EDIT
 from ingressctl.api.kserve.inferenceservices import (
     CLUSTER_LOCAL,
     KNATIVE_VISIBILITY,
     MODE_ANNOTATION,
 )
 from ingressctl.core.status import workload_progress
+from ingressctl.sources.kserve.refusals import consent
 
 QUIET_SECONDS = 5
 """KServe's status does not tell when it has finished, so its objects must stop changing."""
@@ -86,8 +88,11 @@ class KServeHistory(History):
     def _write(self, state: State) -> str:
         """kubectl validates a List itself, before KServe's webhook can add required defaults."""
         path = self._shell.folder / f"{self._namespace}.yaml"
-        path.write_text(yaml.safe_dump_all(self._service.build(state)))
+        path.write_text(yaml.safe_dump_all(self._build(state)))
         return str(path)
+
+    def _build(self, state: State) -> list[Object]:
+        return self._service.build(state)
 
     def _wait_for_kserve(self) -> None:
         previous: list[tuple[str, int]] = []
@@ -137,6 +142,12 @@ class AloneHistory(PredictedHistory):
 class BesideHistory(KServeHistory):
     """ingressctl writes the routes, and `preview` predicts each step."""
 
+    def _build(self, state: State) -> list[Object]:
+        """Allow every edit, so that those which the webhook refuses are measured too."""
+        objects, (old, *_) = self._service.build(state), self._service.build(self._state)
+        objects[0]["metadata"]["annotations"][ALLOW_EDIT] = consent.identify_edit(objects[0], old)
+        return objects
+
     def _apply(self, state: State) -> None:
         """Let the previous step end: an old router's exit makes KServe reconcile the graph."""
         target = ("deployment", GRAPH, "-n", self._namespace, "--ignore-not-found")
@@ -150,7 +161,9 @@ class BesideHistory(KServeHistory):
         super()._apply(state)
 
     def _wait_for_first_routes(self) -> None:
-        self._shell.run(f"ingressctl wait isvc/{NAME} -n {self._namespace} --timeout=4m")
+        self._shell.run(
+            f"ingressctl wait isvc/{NAME} -n {self._namespace} --timeout=4m --for=condition=Ready"
+        )
 
     def _wait(self) -> None:
         self._wait_for_kserve()

@@ -86,9 +86,10 @@ runtimes:
     huggingface: docker.io/kserve/huggingfaceserver:v0.21.0
 
 webhook:
-  # -- Serve the admission webhooks. Without KServe, they also add the model download, logger and
-  # batcher to model pods.
-  enabled: false
+  # -- Serve the admission webhooks, which refuse invalid objects and harmful edits. Workloads in
+  # `write` require them, because they add the model download, logger and batcher to model pods.
+  # A dry run has none, and neither has a release whose only controller is kingress.
+  enabled: true
   # -- Fail or Ignore: what the API server does if no replica responds. Beside KServe it is Ignore
   # for KServe's kinds. With rollouts in `write`, it is always Fail for a service that has a plan.
   failurePolicy: Fail

@@ -96,6 +96,42 @@ def test_the_migration_guide_starts_with_a_dry_run(cluster: Bed, flags: list[str
     assert WRITES not in controller.features
 
 
+def list_webhooks(values: Mapping[str, Any]) -> dict[tuple[str, str], str]:
+    """Return the failure policy of each webhook, by its path and its first resource."""
+    found = {}
+    for webhook in (item for obj in charts.render(values) for item in obj.get("webhooks") or ()):
+        path, resources = (
+            webhook["clientConfig"]["service"]["path"],
+            webhook["rules"][0]["resources"],
+        )
+        found[path, resources[0]] = webhook["failurePolicy"]
+    return found
+
+
+def test_the_default_webhooks_block_nothing_while_they_are_down() -> None:
+    webhooks = list_webhooks({})
+    assert {("/validate", "inferenceservices"), ("/mutate-traffic", "services")} <= set(webhooks)
+    assert set(webhooks.values()) == {"Ignore"}
+
+
+def test_workloads_get_the_pod_webhook() -> None:
+    assert list_webhooks(charts.SETS["workloads"])["/mutate-pods", "pods"] == "Fail"
+
+
+@pytest.mark.parametrize(
+    "values",
+    [
+        {"webhook": {"enabled": False}},
+        {**charts.SETS["standalone"], "dryRun": True},
+        charts.SETS["knative"],
+    ],
+    ids=["off", "dry run", "network layer"],
+)
+def test_some_releases_have_no_webhooks(values: Mapping[str, Any]) -> None:
+    assert not list_webhooks(values)
+    assert not any("webhook" in flag for flag in container(values)["args"])
+
+
 def test_the_runtimes_pass_check(tmp_path: Path) -> None:
     objects = charts.render(charts.SETS["standalone"])
     kept = [obj for obj in objects if obj["kind"] in ("ClusterServingRuntime", "ConfigMap")]
@@ -267,7 +303,8 @@ def build_template_values(definition: str) -> dict[str, Any]:
         (build_template_values("name: other"), "must have `name: mine`"),
         (build_template_values("name: mine"), "must list the generated resources"),
         (build_template_values("name: ["), "provider.yaml is invalid"),
-        (charts.SERVING, "needs webhook.enabled"),
+        ({**charts.SERVING, "webhook": {"enabled": False}}, "needs webhook.enabled"),
+        ({**charts.SETS["workloads"], "webhook": {"enabled": False}}, "without their model"),
         ({**charts.SERVING, "providers": ["ingress"]}, "needs a gateway that serves Knative"),
         ({**charts.SETS["scale-to-zero"], "selector": "a=b"}, "cannot be combined with selector"),
         (

@@ -29,7 +29,7 @@ class Release:
         self.shell.run(
             f"helm upgrade --install ingressctl {root}/templates/chart -n {self.namespace}"
             f" --create-namespace -f {root}/templates/chart/values/istio.yaml"
-            " --set gatewayResource.namespace= --set webhook.enabled=false"
+            " --set gatewayResource.namespace= --set webhook.failurePolicy=Ignore"
             f" --set runtimes.create=false --set configuration.ingress.ingressDomain={domain}"
         )
 

@@ -21,7 +21,7 @@ def shell(bed):
     shell = terminal.Terminal(bed)
     shell.run(f"""
         helm install ingressctl templates/chart -n ingressctl --create-namespace \\
-            -f templates/chart/values/standalone.yaml --set webhook.enabled=false
+            -f templates/chart/values/standalone.yaml --set webhook.failurePolicy=Ignore
         kubectl create namespace team-a
         sed 's/namespace: default/namespace: team-a/' {terminal.ROOT}/examples/model.yaml |
             kubectl apply -f -
@@ -49,7 +49,8 @@ def test_a_new_domain_moves_the_urls(shell):
 
 
 def test_the_same_values_change_nothing(shell):
-    like_installed = r"webhook.enabled=false | sed 's|/tmp\b|/var/tmp|g'"  # see terminal.HELM
+    # See terminal.HELM for the path.
+    like_installed = r"webhook.failurePolicy=Ignore | sed 's|/tmp\b|/var/tmp|g'"
     out = shell.run(SCRIPT.replace(NEW_DOMAIN, like_installed))
     assert out.startswith("0 to create, 0 to change, 0 to remove"), out
 

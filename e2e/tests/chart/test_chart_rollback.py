@@ -30,7 +30,7 @@ class Release:
             "upgrade --install ingressctl templates/chart --create-namespace"
             " -f templates/chart/values/standalone.yaml"
             " --set image.repository=registry.example.com/ingressctl"
-            f" --set webhook.enabled=false --set runtimes.create=false {flags}"
+            f" --set webhook.failurePolicy=Ignore --set runtimes.create=false {flags}"
         )
 
     def scale(self, count):

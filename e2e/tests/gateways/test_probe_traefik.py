@@ -27,7 +27,6 @@ VALUES = {
     "gatewayResource": {"create": False},
     "tls": {"enabled": False},
     "knative": {"enabled": True, "ingressClasses": ["gateway-api"]},
-    "webhook": {"enabled": False},
 }
 NGINX = "nginx.ingress.kubernetes.io"
 USER = "user:{SHA}qUqP5cyxm6YcTAhz05Hph5gvu9M="

@@ -38,7 +38,6 @@ VALUES = {
     "gatewayResource": {"create": True, "className": traefik.NAME},
     "tls": {"enabled": True, "secretName": "models"},
     "knative": {"enabled": True, "ingressClasses": ["gateway-api"]},
-    "webhook": {"enabled": False},
 }
 
 

@@ -113,7 +113,7 @@ def test_on_a_gateway_api_implementation(bed, shell, install, address):
 def test_beside_kserve(bed, shell, install):
     config = {"ingress": json.dumps(configmaps.KSERVE_DEFAULTS["ingress"])}
     manifests.apply(bed, [manifests.build_config_map("kserve", "inferenceservice-config", config)])
-    install("Take over the routes", "--set dryRun=false,webhook.enabled=true")
+    install("Take over the routes", "--set dryRun=false")
     codes = [finding["code"] for finding in shell.check()]
     assert codes == ["IC5706", "IC5710"], "only KServe and its Gateway are missing"
 

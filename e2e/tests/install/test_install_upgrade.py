@@ -128,8 +128,7 @@ def test_with_the_envoy_gateway(bed, shell, install_released):
     with expect_no_disruption(bed, shell, address, keep_alive=False):
         upgrade(shell)
     chart.check_controllers(bed)
-    codes = [finding["code"] for finding in shell.check()]
-    assert codes == ["IC5714"], "only the pod webhook, which stays off, is missing"
+    assert shell.check() == []
     with expect_no_disruption(bed, shell, address):
         shell.run("helm rollback prod -n ingressctl")
 
@@ -141,12 +140,7 @@ def test_on_istio_while_enabling_the_webhooks(bed, shell, install_released):
     install_released("providers={istio},provider=istio")
     with expect_no_disruption(bed, shell, address):
         upgrade(shell)
-        chart.wait_for_release(bed)
-        shell.run(
-            "helm upgrade prod templates/chart -n ingressctl --reuse-values "
-            "--set webhook.enabled=true"
-        )
     chart.check_controllers(bed)
     assert shell.check() == []
     with expect_no_disruption(bed, shell, address):
-        shell.run("helm rollback prod 1 -n ingressctl")
+        shell.run("helm rollback prod -n ingressctl")

@@ -14,7 +14,7 @@ runtimes:
 templateProviders: {}
 pluginProviders: {}
 webhook:
-  enabled: false
+  enabled: true
   failurePolicy: Fail
   timeoutSeconds: 10
   allowFrom: []

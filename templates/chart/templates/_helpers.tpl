@@ -3,6 +3,9 @@
 {{/* Fill in the values of files/defaults.yaml. Include this before reading any of them. */}}
 {{- define "ingressctl.applyDefaults" -}}
 {{- $_ := mergeOverwrite .Values (mergeOverwrite (.Files.Get "files/defaults.yaml" | fromYaml) (deepCopy .Values)) -}}
+{{- /* A dry run must reject nothing, and a network layer for Knative has nothing to admit. */ -}}
+{{- $isNetworkLayer := and (eq (join " " .Values.controllers) "kingress") (not .Values.knativeServing.enabled) (eq (join " " .Values.write) "routes") -}}
+{{- if or .Values.dryRun $isNetworkLayer }}{{ $_ := set .Values.webhook "enabled" false }}{{ end -}}
 {{- if .Values.knativeServing.enabled }}{{ include "ingressctl.serving.applyDefaults" . }}{{ end -}}
 {{- if .Values.gateway.secondHop.enabled }}{{ include "ingressctl.gateway.applySecondHop" . }}{{ end -}}
 {{- if and .Values.gatewayResource.providers .Values.knative.ingressClasses }}{{ include "ingressctl.dropPreviousClasses" . }}{{ end -}}

@@ -1,11 +1,10 @@
-{{/* Space-separated list of the release's components without which requests or model pods fail. */}}
+{{/* Space-separated list of the release's components without which requests fail. */}}
 {{- define "ingressctl.components" -}}
 {{- $found := list -}}
 {{- if include "ingressctl.activator.enabled" . }}{{ $found = append $found "activator" }}{{ end -}}
 {{- if .Values.gateway.enabled }}{{ $found = append $found "gateway" }}{{ end -}}
 {{- if .Values.gateway.secondHop.enabled }}{{ $found = append $found "secondHop" }}{{ end -}}
 {{- if .Values.gatewayResource.create }}{{ $found = append $found "gatewayResource" }}{{ end -}}
-{{- if and .Values.webhook.enabled (has "workloads" .Values.write) }}{{ $found = append $found "webhook" }}{{ end -}}
 {{- if and (has "rollouts" .Values.write) (not .Values.dryRun) }}{{ $found = append $found "rollouts" }}{{ end -}}
 {{- join " " $found -}}
 {{- end -}}
@@ -28,14 +27,12 @@
 {{- define "ingressctl.check.removals" -}}
 {{- $installed := include "ingressctl.installedComponents" . | splitList " " | compact -}}
 {{- $kept := concat (include "ingressctl.components" . | splitList " ") .Values.allowRemoval -}}
-{{- /* A release that hands the workloads back leaves their pods to KServe's webhook. */ -}}
-{{- if or .Values.dryRun (not (has "workloads" .Values.write)) }}{{ $kept = append $kept "webhook" }}{{ end -}}
 {{- /* After a move to Ingress, no service needs the Gateway. ingressctl.check.moves counts its routes. */ -}}
 {{- if eq .Values.provider "ingress" }}{{ $kept = append $kept "gatewayResource" }}{{ end -}}
-{{- $settings := dict "activator" "knativeServing.enabled" "gateway" "gateway.enabled" "gatewayResource" "gatewayResource.create" "webhook" "webhook.enabled" -}}
+{{- $settings := dict "activator" "knativeServing.enabled" "gateway" "gateway.enabled" "gatewayResource" "gatewayResource.create" -}}
 {{- if has "secondHop" $installed }}{{ $_ := set $settings "gateway" "gateway.secondHop.enabled" }}{{ end -}}
-{{- /* A hook releases the services that had rollouts; see rollouts/release-job.yaml. */ -}}
-{{- range $component := without $installed "secondHop" "rollouts" -}}
+{{- /* A hook releases the services that had rollouts; see rollouts/release-job.yaml. 0.12.0 also recorded the webhook. */ -}}
+{{- range $component := without $installed "secondHop" "rollouts" "webhook" -}}
 {{- if not (has $component $kept) -}}
 {{- $isHop := and (eq $component "gateway") (has "secondHop" $installed) -}}
 {{- $users := include "ingressctl.users" (dict "root" $ "component" ($isHop | ternary "secondHop" $component)) | splitList " " | compact -}}
@@ -56,8 +53,7 @@
   "activator" (list "serving.knative.dev/v1/Service" "serving.knative.dev/v1/Configuration")
   "gateway" $routed
   "gatewayResource" $routed
-  "secondHop" (concat $routed (list "serving.kserve.io/v1alpha1/LLMInferenceService"))
-  "webhook" (list (first $models)) -}}
+  "secondHop" (concat $routed (list "serving.kserve.io/v1alpha1/LLMInferenceService")) -}}
 {{- $hopKeys := `"ingressctl\.dev/(api-keys|jwt|rate-limit|models)":` -}}
 {{- range $kind := get $kinds .component -}}
 {{- if $.root.Capabilities.APIVersions.Has $kind -}}

@@ -20,6 +20,9 @@
 {{- if and (eq .Values.beside "kserve") (has "workloads" .Values.write) -}}
 {{- fail "KServe manages the workloads when beside=kserve: set beside to \"\" or leave workloads out of the write list" -}}
 {{- end -}}
+{{- if and (has "workloads" .Values.write) (not (or .Values.webhook.enabled .Values.dryRun)) -}}
+{{- fail "workloads in the write list needs webhook.enabled, without which pods start without their model: add --set webhook.enabled=true" -}}
+{{- end -}}
 {{- if and (eq .Values.beside "kserve") .Values.runtimes.create -}}
 {{- fail "KServe installs its own runtimes when beside=kserve: set runtimes.create to false, or beside to \"\"" -}}
 {{- end -}}

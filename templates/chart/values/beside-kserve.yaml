@@ -3,5 +3,3 @@
 providers: [istio, gateway_api, ingress]
 beside: kserve
 write: [routes]
-webhook:
-  enabled: true

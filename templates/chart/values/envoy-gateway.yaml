@@ -20,7 +20,5 @@ configuration:
     gatewayImplementation: envoy-gateway
 runtimes:
   create: true
-webhook:
-  enabled: true
 knative:
   enabled: false

@@ -35,5 +35,3 @@ configuration:
   deploymentMode: Knative
 runtimes:
   create: true
-webhook:
-  enabled: true

@@ -17,7 +17,5 @@ configuration:
   create: true
 runtimes:
   create: true
-webhook:
-  enabled: true
 knative:
   enabled: false

@@ -49,5 +49,3 @@ write: [routes, workloads]
 configNamespace: ""
 runtimes:
   create: true
-webhook:
-  enabled: true

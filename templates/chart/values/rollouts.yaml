@@ -5,5 +5,3 @@ beside: kserve
 write: [rollouts]
 knative:
   enabled: true
-webhook:
-  enabled: true

@@ -32,5 +32,3 @@ configuration:
   deploymentMode: Knative
 runtimes:
   create: true
-webhook:
-  enabled: true

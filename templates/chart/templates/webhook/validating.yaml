@@ -1,7 +1,4 @@
 {{- if include "ingressctl.webhook.enabled" . }}
-{{- if .Values.dryRun }}
-{{- fail "a dry run must not change or reject objects: set webhook.enabled or dryRun to false" }}
-{{- end }}
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingWebhookConfiguration
 metadata:

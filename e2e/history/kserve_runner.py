@@ -25,7 +25,7 @@ from ingressctl.api.kserve.inferenceservices import (
     MODE_ANNOTATION,
 )
 from ingressctl.core.status import workload_progress
-from ingressctl.sources.kserve.refusals import consent
+from ingressctl.sources.kserve.inferenceservice import edit_consent
 
 QUIET_SECONDS = 5
 """KServe's status does not tell when it has finished, so its objects must stop changing."""
@@ -145,7 +145,8 @@ class BesideHistory(KServeHistory):
     def _build(self, state: State) -> list[Object]:
         """Allow every edit, so that those which the webhook refuses are measured too."""
         objects, (old, *_) = self._service.build(state), self._service.build(self._state)
-        objects[0]["metadata"]["annotations"][ALLOW_EDIT] = consent.identify_edit(objects[0], old)
+        edit = edit_consent.identify_edit(objects[0], old)
+        objects[0]["metadata"]["annotations"][ALLOW_EDIT] = edit
         return objects
 
     def _apply(self, state: State) -> None:

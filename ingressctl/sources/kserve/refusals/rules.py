@@ -12,9 +12,9 @@ from ingressctl.api.refs import Raw, annotations_of, kind_of
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader
 from ingressctl.finding_codes import codes
-from ingressctl.sources.kserve.inferenceservice import validation
+from ingressctl.sources.kserve.inferenceservice import edit_consent, validation
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
-from ingressctl.sources.kserve.refusals import consent, plan_edits, workload_edits
+from ingressctl.sources.kserve.refusals import plan_edits, workload_edits
 from ingressctl.sources.kserve.rollouts import scopes, target
 
 Rule = Callable[[ServiceScope, ServiceScope], Iterable[Finding]]
@@ -31,7 +31,7 @@ RULES: tuple[Rule, ...] = (
 
 def review(obj: Raw, old: Raw, reader: Reader) -> tuple[Finding, ...]:
     """Return the errors for which the edit of a service from `old` to `obj` is refused."""
-    return consent.refuse(_find_harms(obj, old, reader), obj, old)
+    return edit_consent.refuse(_find_harms(obj, old, reader), obj, old)
 
 
 def allow_promotion(obj: Raw, old: Raw, reader: Reader) -> Raw:
@@ -39,7 +39,7 @@ def allow_promotion(obj: Raw, old: Raw, reader: Reader) -> Raw:
     harms = _find_harms(obj, old, reader)
     if {harm.code for harm in harms} != {codes.MODEL_BYPASSES_PLAN}:
         return obj
-    annotations = {**annotations_of(obj), ALLOW_EDIT: consent.identify_edit(obj, old)}
+    annotations = {**annotations_of(obj), ALLOW_EDIT: edit_consent.identify_edit(obj, old)}
     return {**obj, "metadata": {**obj["metadata"], "annotations": annotations}}
 
 

@@ -19,6 +19,7 @@ from ingressctl.core.snapshot import Reader
 from ingressctl.core.status import workload_progress
 from ingressctl.finding_codes import codes
 from ingressctl.sources.kserve.inferenceservice import components_phase
+from ingressctl.sources.kserve.inferenceservice.edit_consent import describe_service
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
 from ingressctl.sources.kserve.inferenceservice.workloads import callers, port_changes
 from ingressctl.sources.kserve.inferenceservice.workloads.port_changes import Pair
@@ -106,10 +107,10 @@ def check_promotion(before: ServiceScope, after: ServiceScope) -> Iterator[Findi
 
 def check_ports(before: ServiceScope, after: ServiceScope) -> Iterator[Finding]:
     """Report each workload in use whose Service cannot reach both its old and its new pods."""
-    if before.service.raw.get("spec") == after.service.raw.get("spec"):
-        return
     if not _applies(before, after):
         return
+    if describe_service(before.service.raw) == describe_service(after.service.raw):
+        return  # building the workloads is the slowest part of a review
     old_pairs = _build_pairs(before)
     for name, desired in _build_pairs(after).items():
         old = old_pairs.get(name)

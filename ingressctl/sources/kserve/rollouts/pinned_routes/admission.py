@@ -13,10 +13,10 @@ from ingressctl.api.refs import Raw, format_annotation_path, ref_of
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader
 from ingressctl.finding_codes import codes
+from ingressctl.sources.kserve.inferenceservice import edit_consent
 from ingressctl.sources.kserve.inferenceservice.podspec import model_fields
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
 from ingressctl.sources.kserve.inferenceservice.views import DISABLE_AUTO_UPDATE
-from ingressctl.sources.kserve.refusals import consent
 from ingressctl.sources.kserve.rollouts import model_identity, scopes, target
 
 _SKIP_REMEDY = "add skip: REASON to the plan to accept the model unchecked"
@@ -60,7 +60,7 @@ def review(obj: Raw, old: Raw | None, reader: Reader) -> Iterator[Finding]:
         *(_check_exit(before, after, held, is_kept=held == component) if held else ()),
         *(_check_new_model(before, after, component) if component else ()),
     )
-    yield from consent.refuse(harms, obj, old)
+    yield from edit_consent.refuse(harms, obj, old)
 
 
 def _build_scopes(

@@ -51,12 +51,13 @@ def _is_restore(obj: Raw, old: Raw) -> bool:
 def identify_edit(obj: Raw, old: Raw) -> str:
     """Hash an edit, in such a way that manifests and their stored forms give the same result."""
     used = annotations_of(old).get(ALLOW_EDIT, "")
-    parts = (ref_of(obj).name, used, _describe_service(old), _describe_service(obj))
+    parts = (ref_of(obj).name, used, describe_service(old), describe_service(obj))
     digest = hashlib.sha256(msgspec.json.encode(parts, order="sorted")).hexdigest()
     return f"edit-{digest[:10]}"  # the prefix keeps YAML from reading it as a number
 
 
-def _describe_service(obj: Raw) -> object:
+def describe_service(obj: Raw) -> object:
+    """Return a service's names, models, ports and shares, without sizes and other tuning."""
     annotations = annotations_of(obj)
     components = [_describe_component(get_mapping(obj, "spec", name)) for name in COMPONENTS]
     canaries = [

@@ -54,6 +54,17 @@ def add_documented(values: Values, *headings: str) -> Values:
     return values
 
 
+def wait_for_approval_command(shell: Terminal) -> str:
+    """Wait until the mass-change guard holds a change, and return the command from `check`."""
+    found: list[str] = poll.until(
+        "check reports a hold",
+        lambda: _APPROVAL.findall(shell.run("ingressctl check 2>&1 || true")),
+        seconds=manifests.ROLLOUT_SECONDS,
+        interval=poll.KUBECTL_INTERVAL,
+    )
+    return found[0]
+
+
 class Move:
     """Services whose requests go to each endpoint from `start_clients` to `stop_clients`."""
 
@@ -135,14 +146,9 @@ class Move:
 
     def approve(self) -> None:
         """Wait until the mass-change guard holds a change, and run the command from `check`."""
-        found = poll.until(
-            "check reports a hold",
-            lambda: _APPROVAL.findall(self._shell.run("ingressctl check 2>&1 || true")),
-            seconds=manifests.ROLLOUT_SECONDS,
-            interval=poll.KUBECTL_INTERVAL,
-        )
+        command = wait_for_approval_command(self._shell)
         self._begin("approve")
-        self._shell.run(found[0])
+        self._shell.run(command)
         self._settle()
 
     def wait_until_absent(self, resources: str, text: str) -> None:

@@ -16,6 +16,7 @@ from ingressctl.cluster.client.connection import KubeOptions
 from ingressctl.cluster.controller import manager
 from ingressctl.cluster.controller.leader_election import LeaseTiming
 from ingressctl.cluster.controller.manager_config import ManagerConfig, RouteServer
+from ingressctl.cluster.controller.mass_change_guard import GuardOptions
 from ingressctl.cluster.controller.reconcile_loop import ControllerOptions
 from ingressctl.core.settings import Settings
 from ingressctl.reconcile import pipeline, registry
@@ -47,6 +48,11 @@ def build_config(*providers: str, **changes: Any) -> ManagerConfig:
         request_seconds=5.0,
     )
     return replace(defaults, **changes)
+
+
+def without_guard(config: ManagerConfig) -> ManagerConfig:
+    """Return a configuration that applies a change of provider without approval."""
+    return replace(config, options=replace(config.options, guard=GuardOptions(enabled=False)))
 
 
 def build_selector_config(labels: str) -> ManagerConfig:

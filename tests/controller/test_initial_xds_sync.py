@@ -10,7 +10,7 @@ import pytest
 from ingressctl.reconcile import pipeline
 from ingressctl.reconcile.resources import kinds
 from tests.apiserver import builders, fake_controllers
-from tests.apiserver.replica import eventually, running_replica, wait_until_stable
+from tests.apiserver.replica import eventually, running_replica, wait_until_stable, without_guard
 from tests.apiserver.server import ApiServer
 from tests.controller.steps import wait_until_ready
 from tests.controller.xds_listener import Listener, envoy
@@ -74,7 +74,7 @@ async def test_owner_that_fails_at_startup_reports_its_hosts_to_xds(
             monkeypatch.setitem(pipeline.SOURCES, kinds.INFERENCE_SERVICE, _defect)
         else:
             server.put(builders.service("iris") | {"spec": {"predictor": {"model": "none"}}})
-        async with running_replica(kubeconfig, envoy(), listener):
+        async with running_replica(kubeconfig, without_guard(envoy()), listener):
             await eventually("complete", lambda: listener.at_first is not None)
     ((owner, hosts),) = listener.hosts.items()
     served = {host.name for route in listener.routes[owner] for host in route.hosts()}

@@ -45,7 +45,8 @@ async def test_a_service_becomes_ready_by_six_writes(server: ApiServer, kubeconf
         by_plural = [asked.plural for asked in server.written]
         assert by_plural.count("deployments") == by_plural.count("services") == 1
         assert by_plural.count("httproutes") == 2
-        assert {asked.manager for asked in server.written} == {MANAGER}
+        managers = {asked.manager for asked in server.written}
+        assert managers == {MANAGER, "ingressctl-baseline-kserve"}
         assert {asked.status for asked in server.written} <= {200, 201}
         deployment = server.get("Deployment", "iris-predictor")
         assert deployment is not None

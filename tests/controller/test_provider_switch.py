@@ -12,7 +12,13 @@ from ingressctl.cluster.controller.manager_config import ManagerConfig
 from ingressctl.cluster.controller.reconcile_loop import ControllerOptions
 from ingressctl.proxy.xds.fleet import EnvoyFleet, FleetOptions
 from tests.apiserver import builders, fake_controllers
-from tests.apiserver.replica import build_config, eventually, running_replica, wait_until_stable
+from tests.apiserver.replica import (
+    build_config,
+    eventually,
+    running_replica,
+    wait_until_stable,
+    without_guard,
+)
 from tests.apiserver.server import ApiServer
 from tests.controller import knative_services
 from tests.controller.route_retention import public
@@ -26,7 +32,8 @@ def by(provider: str, former: str, settle: float = 0.05) -> ManagerConfig:
         replace(build_config().settings, provider=provider),
         ControllerOptions(settle=settle),
     )
-    return build_config(provider, former, settings=settings, options=options, knative=True)
+    config = build_config(provider, former, settings=settings, options=options, knative=True)
+    return without_guard(config)
 
 
 async def before(server: ApiServer, kubeconfig: Path, provider: str, **parts: Any) -> None:

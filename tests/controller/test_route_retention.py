@@ -10,7 +10,13 @@ import pytest
 from ingressctl.cli import plugins
 from tests import tiers
 from tests.apiserver import builders, fake_controllers
-from tests.apiserver.replica import build_config, eventually, running_replica, wait_until_stable
+from tests.apiserver.replica import (
+    build_config,
+    eventually,
+    running_replica,
+    wait_until_stable,
+    without_guard,
+)
 from tests.apiserver.server import ApiServer
 from tests.controller.route_retention import HINDRANCES, proxies, public, traefik
 from tests.controller.steps import (
@@ -115,7 +121,7 @@ async def test_the_previous_routes_stay_until_openshift_admits_the_new_ones(
     server.put(builders.service("iris"))
     async with fake_controllers.run(server), running_replica(kubeconfig, before):
         await wait_until_ready(server)
-    async with running_replica(kubeconfig, after):
+    async with running_replica(kubeconfig, without_guard(after)):
         await eventually("created", lambda: list_kind(server, "Route"))
         await wait_until_stable(lambda: len(server.written))
         assert list_kind(server, "IngressRoute")

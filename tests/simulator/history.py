@@ -93,6 +93,8 @@ class History:
         installation = installations.BY_NAME[self.gateway]
         if self.first.gateways or any(step.name == steps.GATEWAYS for step in self.steps):
             installation = replace(installation, has_choice=True)
+        if any(step.name == "domain" for step in self.steps):
+            installation = installation.without_guard()
         cluster = Cluster(installation, self.seed)
         cluster.api.skew = Random(self.seed).choice((0, 0, 300, -300, 3, -3))
         with cluster:

@@ -1,11 +1,12 @@
 """The controller's settings and the objects around it, as the chart installs them per gateway."""
 
 import json
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from functools import cached_property
 
 from ingressctl.api.knative import ingresses
 from ingressctl.api.refs import Ref
+from ingressctl.cluster.controller.mass_change_guard import GuardOptions
 from ingressctl.cluster.controller.reconcile_loop import ControllerOptions
 from ingressctl.core.kinds import COLLECTOR, POD, SERVICE
 from ingressctl.core.settings import Settings
@@ -58,6 +59,10 @@ class Installation:
 
     def __str__(self):
         return self.name
+
+    def without_guard(self):
+        """Return an installation that applies a change of domain or gateway without approval."""
+        return replace(self, options=replace(self.options, guard=GuardOptions(enabled=False)))
 
     @cached_property
     def settings(self):

@@ -172,7 +172,8 @@ class MoveHistory(History):
         return cls(provider, first, tuple(drawn), seed)
 
     def run(self):
-        with Cluster(MovingInstallation.of(self.gateway, self.first.added), self.seed) as cluster:
+        installation = MovingInstallation.of(self.gateway, self.first.added).without_guard()
+        with Cluster(installation, self.seed) as cluster:
             run = MoveRun(cluster, self.first)
             for step in self.steps:
                 run.take(step)

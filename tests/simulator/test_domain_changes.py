@@ -29,7 +29,7 @@ def test_an_additional_domain_becomes_the_main_one(additional, mode, seed, gatew
         answers = {domain: cluster.network.send(prefix + domain) for domain in (OLD, NEW, THIRD)}
         return {key for key, found in answers.items() if {item.status for item in found} != {200}}
 
-    with Cluster(installations.BY_NAME[gateway], seed) as cluster:
+    with Cluster(installations.BY_NAME[gateway].without_guard(), seed) as cluster:
         cluster.apply(*PREREQUISITES, desired.build()[SERVICE])
         configure(cluster, OLD, NEW, THIRD)
         assert not list_failing()

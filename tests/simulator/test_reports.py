@@ -362,7 +362,7 @@ def test_old_hosts_stay_until_istios_gateway_admits_the_new_domain():
         return {answer.status for call in calls for answer in cluster.network.send(call.host)}
 
     old = replace(STANDARD, graph_timeout=1)
-    with Cluster(installations.ISTIO) as cluster:
+    with Cluster(installations.ISTIO.without_guard()) as cluster:
         admit("*.example.com")
         deploy(cluster, *PREREQUISITES, build(old), old.build()[GRAPH])
         deploy(cluster, *cluster.installation.build_domain_config("example.net"))

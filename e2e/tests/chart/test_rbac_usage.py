@@ -126,7 +126,6 @@ def audited(
 @pytest.fixture(scope="module")
 def controller(audited: tuple[Bed, Path]) -> Controller:
     flags = (f"--write={','.join(WRITE)}", f"--providers={','.join(PROVIDERS)}")
-    flags += ("--mass-change-min-services=2",)  # smaller installations store no baseline
     return controllers.start_controller(
         audited[0], "--config-namespace=kserve", "--settle-seconds=0", *flags, values=VALUES
     )

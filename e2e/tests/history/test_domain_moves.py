@@ -39,7 +39,7 @@ def change_domain(move, values, routes, old, new):
 
 
 def test_there_and_back(bed, pods, layer):
-    shell = layer.install(bed, "--set massChangeGuard.minServices=1,massChangeGuard.percent=0")
+    shell = layer.install(bed, "--set massChangeGuard.percent=0")
     values = json.loads(shell.run("helm get values ingressctl -n ingressctl -o json"))
     routes = "virtualservices" if layer is installations.ISTIO else "httproutes"
     states = {

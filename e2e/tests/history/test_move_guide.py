@@ -13,7 +13,13 @@ from e2e.addons import chart, envoy_gateway, manifests, traefik
 from e2e.bed import bed as beds
 from e2e.bed import poll
 from e2e.history.installations import ENVOY_GATEWAY_PAGE
-from e2e.history.moves import NEW_ADDRESS, OLD_ADDRESS, PAGE, add_documented
+from e2e.history.moves import (
+    NEW_ADDRESS,
+    OLD_ADDRESS,
+    PAGE,
+    add_documented,
+    wait_for_approval_command,
+)
 from e2e.mesh import scenarios
 from ingressctl.finding_codes import codes
 
@@ -136,6 +142,7 @@ def move_there(reader):
     reader.run("2. Move DNS")
     reader.apply("3. Make it the primary provider")
     reader.apply("4. Drop the old provider")
+    reader.shell.run(wait_for_approval_command(reader.shell))
     reader.wait_until_gone("ingresses.networking.k8s.io")
     assert "; 0 warnings" in reader.apply("5. Clean up")
 
@@ -150,6 +157,7 @@ def move_back(reader):
     reader.run("2. Move DNS")
     reader.apply(provider="ingress")
     reader.apply("4. Drop the old provider")
+    reader.shell.run(wait_for_approval_command(reader.shell))
     reader.wait_until_gone("httproutes")
     reader.apply("Remove the new gateway")
     reader.wait_until_gone("gateways.gateway.networking.k8s.io")

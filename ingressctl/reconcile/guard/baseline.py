@@ -21,6 +21,7 @@ from ingressctl.reconcile.resources import cache_filter
 
 _KNATIVE_CONFIG_MAPS = ("config-domain", "config-network")
 _GATEWAY_CONFIG_MAPS = ("config-istio", "config-gateway", "config-contour")
+_TENANTS_KEY = "tenants"
 _DISABLE_KEYS = ("disableingresscreation", "disableistiovirtualhost")
 
 
@@ -43,6 +44,15 @@ class RoutingInputs(Value, frozen=True):
     def with_routing_enabled(self) -> RoutingInputs:
         """Return these inputs without KServe's `disable*` keys."""
         return replace(self, ingress=_normalize(self.ingress, omit=_DISABLE_KEYS))
+
+    def with_tenants_of(self, current: RoutingInputs) -> RoutingInputs:
+        """Return these inputs with the current tenant policies, which are never held."""
+        old, new = _parse_object(self.ingress), _parse_object(current.ingress)
+        if old is None or new is None:
+            return self
+        fields = {key: value for key, value in old.items() if key.lower() != _TENANTS_KEY}
+        fields |= {key: value for key, value in new.items() if key.lower() == _TENANTS_KEY}
+        return replace(self, ingress=_normalize(json.dumps(fields)))
 
     def list_changes(self, target: RoutingInputs) -> list[str]:
         """Return the names of the settings that differ in `target`."""

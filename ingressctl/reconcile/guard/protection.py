@@ -84,6 +84,7 @@ class Protector:
         previous = (accepted or current.with_routing_enabled()).complete(current)
         predict = previous.knative != current.knative
         differs = replace(previous, version=current.version, scope=current.scope) != current
+        previous = previous.with_tenants_of(current)
         self._before = Replay(cache, settings, previous, predict_urls=predict) if differs else None
         self._current = Replay(cache, settings, current, predict_urls=predict)
         self._after = self._current if predict else None

@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Collection, Mapping
 from functools import lru_cache
+from urllib.parse import quote
 
 from ingressctl.api import dns
 from ingressctl.api.formats import gotemplate
@@ -123,6 +124,18 @@ def render_path(template: str, *, name: str, namespace: str) -> str:
     if text.startswith("//"):
         raise PathFault(f"invalid url path {text!r} - contains either a scheme or a host")
     return re.split(r"[?#]", text, maxsplit=1)[0]
+
+
+def normalize_path(path: str) -> str:
+    """Return a path as clients send it: without dot segments, and in percent-encoded ASCII."""
+    segments: list[str] = []
+    for segment in path.split("/")[1:]:
+        if segment == "..":
+            del segments[-1:]
+        elif segment != ".":
+            segments.append(segment)
+    plain = "/" + "/".join(segments)
+    return re.sub(r"[^\x00-\x7f]+", lambda found: quote(found[0], errors="replace"), plain)
 
 
 def internal_host(name: str, namespace: str, cluster_domain: str) -> str:

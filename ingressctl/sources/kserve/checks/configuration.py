@@ -30,11 +30,11 @@ def check(context: KServeContext) -> Iterator[Finding]:
         yield from check_kserve_config(stored, context.reader)
         errors = config_checks.find_template_errors(get_mapping(stored, "data"))
         errors += configuration.find_release_errors(context.reader)
-        for error in errors or _find_url_errors(context.ingress):
+        for error in errors or _find_url_errors(context.ingress, context.reader):
             yield configuration.build_invalid_key_finding(kserve_ref, error)
 
 
-def _find_url_errors(ingress: IngressConfig) -> Iterator[InvalidKey]:
+def _find_url_errors(ingress: IngressConfig, reader: Reader) -> Iterator[InvalidKey]:
     """Yield the settings that give no service a valid URL, by rendering that of a sample."""
     texts = (ingress.ingressDomain, ingress.domainTemplate, ingress.pathTemplate, ingress.urlScheme)
     if any("${" in text for text in texts):
@@ -55,14 +55,25 @@ def _find_url_errors(ingress: IngressConfig) -> Iterator[InvalidKey]:
         )
     except naming.InvalidNameError as error:
         yield InvalidKey("ingress", f"no service in Standard mode can get a host: {error}")
-    if ingress.pathTemplate:
-        try:
-            naming.render_path(ingress.pathTemplate, name="name", namespace="namespace")
-        except naming.PathFault as error:
-            yield InvalidKey("ingress.pathTemplate", f"no service can get a path: {error}")
+    if ingress.pathTemplate and (problem := _find_path_error(ingress.pathTemplate, reader)):
+        yield InvalidKey("ingress.pathTemplate", problem)
     if not re.fullmatch(r"[A-Za-z][A-Za-z0-9+.-]*", ingress.urlScheme):
         text = f"urlScheme {ingress.urlScheme!r} is not a scheme; use http or https"
         yield InvalidKey("ingress.urlScheme", text)
+
+
+def _find_path_error(template: str, reader: Reader) -> str:
+    try:
+        path = naming.render_path(template, name="name", namespace="namespace")
+    except naming.PathFault as error:
+        return f"no service can get a path: {error}"
+    sent = naming.normalize_path(path)
+    if sent == path or reader.is_enabled(Switch.VALIDATE_PATH_TEMPLATE):
+        return ""
+    return (
+        f"pathTemplate gives routes for {path!r}, but clients send {sent!r}; "
+        "use only ASCII, and no dot segments"
+    )
 
 
 def check_kserve_config(obj: Raw, reader: Reader) -> Iterator[Finding]:

@@ -149,7 +149,10 @@ class RoutingContext(Value, frozen=True):
     def render_path(self) -> str:
         """Render pathTemplate for the service. Raises PathFault."""
         name, namespace = self.service.name, self.service.namespace
-        return naming.render_path(self.ingress.pathTemplate, name=name, namespace=namespace)
+        path = naming.render_path(self.ingress.pathTemplate, name=name, namespace=namespace)
+        if self.reader.is_enabled(Switch.VALIDATE_PATH_TEMPLATE):
+            return naming.normalize_path(path)
+        return path
 
     def check_readiness(self, route: Route) -> Readiness:
         """Return whether every gateway on the route's path serves it."""

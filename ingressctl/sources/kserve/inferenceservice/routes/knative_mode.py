@@ -186,7 +186,7 @@ def _check_path(context: RoutingContext, path: str) -> None:
     if not path or not context.reader.is_enabled(Switch.VALIDATE_PATH_TEMPLATE):
         return
     other = naming.render_path(template, name=context.service.name, namespace="another-namespace")
-    if other.rstrip("/") == path.rstrip("/"):
+    if naming.normalize_path(other).rstrip("/") == path.rstrip("/"):
         raise naming.InvalidNameError(
             f"pathTemplate {template!r} lacks {{{{ .Namespace }}}}; add it, or services with the "
             "same name in different namespaces would share a path"

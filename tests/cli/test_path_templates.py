@@ -1,0 +1,40 @@
+"""A pathTemplate is served at the path that clients send."""
+
+import json
+
+import pytest
+
+from tests.cli.cli_runner import run
+from tests.cli.objects import MODEL, build
+
+TEMPLATES = [("/modèles", "/mod%C3%A8les"), ("/a/./b/../模型", "/a/%E6%A8%A1%E5%9E%8B")]
+
+
+def write(folder, prefix):
+    ingress = {
+        **dict.fromkeys(("ingressGateway", "kserveIngressGateway"), "kserve/edge"),
+        "ingressDomain": "example.com",
+        "pathTemplate": prefix + "/{{ .Namespace }}/{{ .Name }}",
+    }
+    config = build("v1", "ConfigMap", "inferenceservice-config", None, namespace="kserve")
+    config["data"] = {"ingress": json.dumps(ingress)}
+    del config["spec"]
+    service = build("serving.kserve.io/v1beta1", "InferenceService", "oak", {"predictor": MODEL})
+    service["metadata"]["annotations"] = {"serving.kserve.io/deploymentMode": "Standard"}
+    path = folder / "all.yaml"
+    path.write_text("\n---\n".join(map(json.dumps, (config, service))))
+    return "-f", path, "--against", "none"
+
+
+@pytest.mark.parametrize("provider", ["gateway_api", "istio", "envoy"])
+@pytest.mark.parametrize(("prefix", "sent"), TEMPLATES)
+def test_the_route_matches_the_normalized_path(tmp_path, provider, prefix, sent):
+    url = f"http://example.com{sent}/lab/oak/v1/models/oak:predict"
+    done = run("explain", url, *write(tmp_path, prefix), "--provider", provider)
+    assert "oak-predictor.lab" in done.out
+
+
+@pytest.mark.parametrize(("prefix", "sent"), TEMPLATES)
+def test_check_reports_the_template_if_kserve_writes_the_routes(tmp_path, prefix, sent):
+    done = run("check", *write(tmp_path, prefix), "--setup", "kserve")
+    assert (done.code, f"{sent}/namespace/name" in done.out) == (1, True), done.out

@@ -10,7 +10,7 @@ from typing import Annotated, Any
 
 from pydantic import AfterValidator, BaseModel, BeforeValidator, ConfigDict, Field
 
-from ingressctl.api.formats import integers
+from ingressctl.api.formats import integers, quantities
 
 PRESERVE_UNKNOWN_FIELDS: dict[str, Any] = {"x-kubernetes-preserve-unknown-fields": True}
 """The schema extension that stops the API server from pruning undeclared fields."""
@@ -61,11 +61,26 @@ class ContainerPort(OpenModel):
     protocol: str = "TCP"
 
 
+def _check_quantities(amounts: dict[str, Any]) -> dict[str, Any]:
+    for name, amount in amounts.items():
+        text = str(amount).strip()
+        is_unset = amount is None or "${" in text  # a variable is reported separately
+        if not is_unset and quantities.parse_quantity(text) is None:
+            raise ValueError(
+                f"{name} must be a quantity such as 500m or 2Gi, "
+                f"of at most {quantities.MAX_LENGTH} characters"
+            )
+    return amounts
+
+
+_Quantities = Annotated[Object, AfterValidator(_check_quantities)]
+
+
 class Resources(OpenModel):
     """Requests and limits. Quantities may be written as numbers."""
 
-    requests: Object | None = None
-    limits: Object | None = None
+    requests: _Quantities | None = None
+    limits: _Quantities | None = None
 
 
 class Container(OpenModel):

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable, Hashable, Iterable, Iterator, Mapping
+from functools import lru_cache
 from typing import Any, NamedTuple
 
 from ingressctl.api.formats import spelling, type_advice
@@ -220,8 +221,19 @@ def _visit(value: Any, schema: Schema, path: str, errors: list[FieldError]) -> A
         value = _visit_mapping(value, schema, path, errors)
         if _MALFORMED in value.values():
             return _MALFORMED
-    errors += (_to_error(path, problem) for rule in schema.rules for problem in rule(value))
+    if schema.rules:
+        apply = _apply_to_scalar if type(value) in (str, int) else _apply
+        for problem in apply(schema.rules, value):
+            errors.append(_to_error(path, problem))  # noqa: PERF401 - there is rarely any
     return value
+
+
+def _apply(rules: tuple[Rule, ...], value: Any) -> list[Problem]:
+    return [problem for rule in rules for problem in rule(value)]
+
+
+_apply_to_scalar = lru_cache(maxsize=4096)(_apply)
+"""Generated routes repeat most of their strings and numbers."""
 
 
 def _visit_mapping(value: Raw, schema: Schema, path: str, errors: list[FieldError]) -> Raw:
@@ -230,9 +242,11 @@ def _visit_mapping(value: Raw, schema: Schema, path: str, errors: list[FieldErro
         return {key: _visit(item, each, f'{path}["{key}"]', errors) for key, item in present}
     visited = {}
     for name, field in schema.fields.items():
-        inner = field.default if value.get(name) is None else value[name]
+        inner = value.get(name)
+        if inner is None:
+            inner = field.default
         if inner is not None:
-            visited[name] = _visit(inner, field, f"{path}.{name}".lstrip("."), errors)
+            visited[name] = _visit(inner, field, f"{path}.{name}", errors)
         elif name in schema.required:
             errors.append(_to_error(path, Problem(f"has no {name}", f"set {name}")))
             visited[name] = _MALFORMED

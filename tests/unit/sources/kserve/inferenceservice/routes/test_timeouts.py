@@ -26,6 +26,8 @@ def limit(seconds: int, compat: str) -> str:
     objects = (config(enableGatewayApi=True), service(), standard(predictor={"timeout": seconds}))
     settings = Settings(compat=Compat.parse(compat))
     done = engine.run(Snapshot.of(objects), settings, now=builders.NOW, sources=SOURCES)
+    if failures := [step.output.failure for step in done.steps if step.output.failure]:
+        return failures[0]
     (route, *_) = done.snapshot.list(("gateway.networking.k8s.io", "HTTPRoute"))
     return str(route["spec"]["rules"][0]["timeouts"]["request"])
 
@@ -53,13 +55,13 @@ def test_any_number_of_seconds_can_be_written(seconds: int, written: str) -> Non
 def test_a_long_limit_is_one_that_an_api_server_takes() -> None:
     assert limit(300, "better") == "300s"
     assert limit(100_000, "better") == "27h46m40s"
-    assert limit(100_000, "kserve") == "100000s"
+    assert "invalid duration '100000s'" in limit(100_000, "kserve")
 
 
 def test_a_negative_limit_that_is_stored_is_none() -> None:
     """KServe copies the negative value, and the API server rejects the whole route."""
     assert limit(-1, "better") == "0s"
-    assert limit(-1, "kserve") == "-1s"
+    assert "invalid duration '-1s'" in limit(-1, "kserve")
 
 
 @pytest.mark.parametrize(

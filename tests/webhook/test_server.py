@@ -220,15 +220,13 @@ def test_the_chart_lists_the_registered_kinds():
     assert chart.WEBHOOK_TABLE.read_text("utf-8") == chart.render_webhook_table(), "run make chart"
 
 
-async def test_an_open_graph_is_warned_about_a_protected_service_that_is_not_cached(
-    server, webhooks
-):
+async def test_a_graph_is_warned_about_a_protected_service_that_is_not_cached(server, webhooks):
     server.put(access.service())
     steps = ({"serviceName": "iris"}, {"serviceUrl": "http://iris-predictor.team-a/v1"})
     for step in steps:
         response = await webhooks.review("/validate", access.graph("chain", {}, step=step))
         [warning] = response["warnings"]
         assert response["allowed"]
-        assert "anyone can call InferenceService team-a/iris" in warning
+        assert "no public host, because it calls InferenceService team-a/iris" in warning
     absent = access.graph("chain", {}, step={"serviceName": "absent"})
     assert "warnings" not in await webhooks.review("/validate", absent)

@@ -57,18 +57,18 @@ Fix: Correct the template that the message names, and try it with
 ROUTE_EXCEEDS_LIMIT = define(
     "IC4160",
     "error",
-    "route exceeds a limit",
+    "generated route would be rejected",
     "{text}",
-    "change the spec or the ingress configuration to fit; existing routes are kept until then",
+    "change the spec or the ingress configuration; existing routes are kept until then",
 )
-"""Cause: A generated route would exceed a limit of its CRD or gateway, so the API server or the
-gateway would reject it. The existing routes are kept.
+"""Cause: A generated route would exceed a limit or break a rule of its CRD or gateway, so the API
+server or the gateway would reject it. Nothing is written, and the existing routes are kept.
 
 Example: `ingress.additionalIngressDomains` has 16 entries. With the main domain, an HTTPRoute would
 need 17 hostnames, and Gateway API allows 16.
 
-Fix: Reduce what the message counts, such as domains or canaries, or use a provider without that
-limit.
+Fix: Correct the setting that the quoted value comes from, or reduce what the message counts, such
+as domains or canaries. Another provider may not have the limit.
 """
 
 HOST_SERVED_FOR_ANOTHER_OWNER = define(
@@ -353,6 +353,24 @@ this as an error.
 Example: A change sets `enableGatewayApi` in a cluster that has only Gateway API's CRDs.
 
 Fix: Create the gateway, or add its manifest to the input.
+"""
+
+GATEWAY_QUOTA_EXCEEDED = define(
+    "IC4610",
+    "warning",
+    "routes exceed a load balancer's quota",
+    "the routes of Gateway {gateway} need {count} rules, but the default quota with {title} is "
+    "{quota}",
+    "raise the quota of rules per load balancer, or spread the routes over more Gateways",
+)
+"""Cause: An AWS Application Load Balancer has 100 rules by default. It needs one for each match of
+each HTTPRoute, for each of the route's hosts and ports. Beyond the quota, new rules are not
+created.
+
+Example: Five services, each with two tagged canaries, attach to a Gateway with two listeners.
+
+Fix: Ask AWS to raise the quota "Rules per Application Load Balancer", and then ignore this code.
+Or move some services to another Gateway.
 """
 
 GATEWAY_DEFAULT_TIMEOUT = define(

@@ -15,6 +15,7 @@ from ingressctl.core.kinds import (
     LISTENER_SET,
     LLM_INFERENCE_SERVICE,
     SERVICE,
+    X_LISTENER_SET,
 )
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.routing.service_protocols import list_ports
@@ -43,6 +44,7 @@ def check(context: CheckContext) -> Iterator[Finding]:
         yield from route_conditions.report(route)
     for ref, route in context.list_objects(HTTP_ROUTE):
         owner = context.get_owner(ref)
+        yield from _check_cors_filter(ref, route, context)
         for parent in get_spec(route).get("parentRefs") or ():
             served_by = _find_class(parent, ref, context)
             if served_by is None:
@@ -62,6 +64,27 @@ def check(context: CheckContext) -> Iterator[Finding]:
                     yield _build_finding(
                         ref, owner, path, feature, served_by, context.settings.controller
                     )
+
+
+def _check_cors_filter(ref: Ref, route: Raw, context: CheckContext) -> Iterator[Finding]:
+    """Report a new CORS filter in a cluster whose HTTPRoute CRD does not know it.
+
+    The filter entered each release channel together with that channel's kind of ListenerSet.
+    """
+    if not context.settings.absent >= {LISTENER_SET, X_LISTENER_SET}:
+        return
+    path = features.locate_features(route, {}).get(Feature.CORS)
+    stored = (context.base.previous or context.base).get(ref) or {}
+    if path and Feature.CORS not in features.locate_features(stored, {}):
+        yield Finding.of(
+            codes.INVALID_ROUTE,
+            *dict.fromkeys((ref, context.get_owner(ref))),
+            path=path,
+            judge="the API server",
+            text="the CORS filter; like ListenerSets, which this cluster lacks, it has been in the "
+            "standard channel only since Gateway API 1.5",
+            remedy="upgrade the CRDs of Gateway API, or remove the CORS setting",
+        )
 
 
 def _is_served(route: Raw, parent: Raw) -> bool:

@@ -347,3 +347,15 @@ async def test_failing_watch_is_reported_and_falls_back_to_lists(
         server.put(builders.service("iris"))
         await eventually("seen", lambda: recorder.names == {"iris"})
     assert "failing" in recorder.states
+
+
+async def test_a_kind_may_lack_the_newest_version_of_its_group(
+    server: ApiServer, client: RestClient
+) -> None:
+    server.versions[ROUTE.group, ROUTE.plural] = ("v1beta1",)
+    server.put(ROUTE_OBJECT)
+    async with watching(client, ROUTE) as recorder:
+        await eventually("live", lambda: recorder.states == ["live"])
+        assert [obj["apiVersion"] for obj in recorder.objects.values()] == [
+            f"{ROUTE.group}/v1beta1"
+        ]

@@ -136,3 +136,29 @@ def test_custom_containers_may_have_canaries():
     cluster = Simulation(service(predictor=predictor, canary=canary))
     assert cluster.ready["status"] == "True"
     assert cluster.mentions("iris-next-predictor")
+
+
+@pytest.mark.parametrize(
+    ("provider", "setting", "field"),
+    [
+        ("istio", {"ingressGateway": "knative-serving/my.gateway"}, "spec.gateways"),
+        ("gateway_api", {"pathTemplate": "/a//{{ .Namespace }}/{{ .Name }}"}, "matches[0].path"),
+    ],
+)
+def test_an_invalid_route_keeps_the_stored_one_but_lets_it_close(provider, setting, field):
+    cluster = Simulation(service(), provider)
+    before = cluster.specs
+    cluster.configure(**setting)
+    assert (cluster.specs, cluster.ready["reason"]) == (before, "InvalidRoute")
+    assert field in cluster.ready["message"]
+    cluster.patch({"metadata": {"labels": PRIVATE}})
+    assert not cluster.mentions(HOST)
+
+
+@pytest.mark.parametrize("amount", ["9" * 200 + "Gi", "2GB", "", True])
+def test_an_invalid_quantity_keeps_the_stored_objects(amount):
+    cluster = Simulation(service())
+    before = cluster.specs
+    cluster.patch({"spec": {"predictor": {"model": {"resources": {"limits": {"memory": amount}}}}}})
+    assert (cluster.specs, cluster.ready["status"]) == (before, "False")
+    assert "memory must be a quantity" in cluster.ready["message"]

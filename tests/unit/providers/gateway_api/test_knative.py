@@ -225,3 +225,14 @@ def test_an_invalid_configuration_keeps_the_routes(text, message):
     cluster.step()
     assert message in cluster.ready["message"]
     assert send(cluster) == "app"
+
+
+@pytest.mark.parametrize(
+    ("headers", "reason"),
+    [({"X-Empty": ""}, "InvalidRoute"), ({f"X-{n}": "1" for n in range(17)}, "RouteLimitExceeded")],
+)
+def test_headers_that_the_crd_refuses_keep_the_stored_route(headers, reason):
+    cluster = start()
+    cluster.settle(rule(path("old")))
+    cluster.settle(rule(path("old", appendHeaders=headers), path("new", "/new")))
+    assert (cluster.ready["reason"], send(cluster, f"{HOST}/new")) == (reason, "old")

@@ -136,3 +136,9 @@ def test_the_https_server_of_a_kingress_is_probed(compat, schemes):
     probes = translate(obj, builders.secret(), compat=compat).probes
     assert [probe.scheme for probe in probes] == schemes
     assert [probe.scheme for probe in probes if probe.accepts_redirect] == ["http"]
+
+
+def test_a_percent_sign_in_a_header_value_is_no_variable():
+    translation = translate(kingress(rule(HOST, path(appendHeaders={"X-Share": "%A% 5%"}))))
+    routes = (route for obj in translation.objects for route in obj["spec"]["http"])
+    assert {route["headers"]["request"]["set"]["X-Share"] for route in routes} == {"%%A%% 5%%"}

@@ -187,6 +187,16 @@ def test_an_upgrade_keeps_a_served_graph_until_something_changes(then, mode, set
         assert not is_open(cluster, "g")
 
 
+@EVERYWHERE
+def test_a_graph_that_is_paused_during_the_upgrade_tolerates_nothing_new(mode, setup):
+    paused = build_graph(mode, {"annotations": {"ingressctl.dev/paused": "true"}})
+    with start(build_service(), build_graph(mode), paused, setup=setup) as cluster:
+        upgrade(cluster, paused)
+        assert is_open(cluster, "g")
+        deploy(cluster, build_service(metadata=PRIVATE))
+        assert not is_open(cluster, "g")
+
+
 def test_a_model_that_becomes_private_again_is_no_longer_tolerated():
     graph = build_graph()
     with start(build_service(), graph) as cluster:

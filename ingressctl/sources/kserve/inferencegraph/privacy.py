@@ -9,11 +9,12 @@ import msgspec
 
 from ingressctl.api.kserve.configmaps import ConfigError
 from ingressctl.api.records import replace
-from ingressctl.api.refs import Raw, Ref, ref_of
+from ingressctl.api.refs import Raw, Ref, ref_of, version_of
 from ingressctl.api.switches import Switch
 from ingressctl.core import findings, waits
+from ingressctl.core.control_annotations import is_paused
 from ingressctl.core.kinds import DEPLOYMENT, KNATIVE_SERVICE
-from ingressctl.core.results.outcome import Event, Finding, Outcome
+from ingressctl.core.results.outcome import Event, Finding, Outcome, Patch
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source import cluster_local, privacy_signs
 from ingressctl.core.source.visibility import Visibility
@@ -79,6 +80,11 @@ def report(graph: Raw, outcome: Outcome, reader: Reader, now: datetime) -> Outco
     steps = record.StepRecord(tuple(calls), tuple(sorted(item.key for item in tolerated)))
     key = route_status.PRIVATE_STEPS_ANNOTATION
     status = route_status.annotate(outcome.status, key, record.serialize(steps))
+    if is_paused(graph) and record.read(graph) != steps:
+        # Its status is not written, but without a current record it would tolerate too much.
+        body = {"status": {"annotations": {key: record.serialize(steps)}}}
+        patch = Patch(ref_of(graph), body, "status", version_of(graph))
+        outcome = replace(outcome, withdrawals=(*outcome.withdrawals, patch))
 
     if open_host := find_open_host(graph, reader):
         message = f"{findings.format_message(open_host)}; {findings.format_help(open_host)}"

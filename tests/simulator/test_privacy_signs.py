@@ -1,12 +1,14 @@
 """A sign of privacy closes the hosts, even if no webhook has seen it and nothing enforces it."""
 
 import pytest
+import yaml
 
 from ingressctl.api.annotations.keys import WAIVE_INGRESS_PROTECTION
 from ingressctl.api.formats.merge_patch import apply_merge_patch
 from ingressctl.reconcile.guard import baseline
 from tests import tiers
 from tests.access import builders
+from tests.cli.cli_runner import run
 from tests.kingress.builders import build
 from tests.simulator.anonymous_callers import (
     EXPLAIN,
@@ -168,6 +170,26 @@ def test_the_mass_change_guard_holds_no_such_host_after_an_upgrade(part, mode, m
         cluster.settle()
         assert list_explaining(cluster) == []
         assert "MassChangeHeld" not in {event.reason for event in cluster.events}
+
+
+@pytest.mark.parametrize("mode", MODES)
+def test_the_commands_name_the_sign(mode, tmp_path):
+    dump, sign = tmp_path / "dump.yaml", SIGNS["misspelled-label"]
+    explained = build_service(mode, name="x", spec={"explainer": sign}, explainer="e1")
+    with start(build_service(mode, sign), explained) as cluster:
+        dump.write_text(yaml.safe_dump_all(cluster.api.objects.values()))
+
+    def read(*words):
+        flags = ("-f", dump, "--against=none", "--setup=ingressctl", "--knative-serving")
+        return " ".join(run(*words, *flags).out.split())
+
+    assert "IC2011" not in read("check")
+    assert "From outside the cluster: not reachable" in read("describe", "isvc/m", "-n", "team-a")
+    assert "m is not published: networking.kserve.io/visiblity" in read(
+        "explain", f"http://{format_host('m')}"
+    )
+    hint = read("explain", f"http://{format_host('x-explainer')}")
+    assert f"call http://{NAMES.format_local_host('x-explainer')}" in hint
 
 
 def test_a_private_tag_returns_as_a_private_one_beside_kserve():

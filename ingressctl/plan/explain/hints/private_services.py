@@ -18,7 +18,6 @@ from ingressctl.api.switches import Switch
 from ingressctl.core import findings, naming
 from ingressctl.core.kinds import KNATIVE_SERVICE, OPENSHIFT_ROUTE
 from ingressctl.core.snapshot import Reader
-from ingressctl.core.source import privacy_signs
 from ingressctl.core.source.checks import get_spec
 from ingressctl.core.table import Request
 from ingressctl.plan.explain.hints import addressees
@@ -32,6 +31,8 @@ def explain(obj: Raw, request: Request, reader: Reader) -> Hint | None:
     """Return the label or setting that keeps an object private, and its in-cluster URL."""
     if _is_left_to_openshift(obj, reader) and labels_of(obj).get(KSERVE_VISIBILITY) == "exposed":
         return _explain_openshift_route(ref_of(obj), reader)
+    if _asks_private_explainer(obj, request, reader):
+        return _explain_private_explainer(obj, request, reader)
     found = next(_iter_reasons(obj, request, reader), None)
     if found is None:
         return _explain_withheld(obj, request, reader)
@@ -41,6 +42,25 @@ def explain(obj: Raw, request: Request, reader: Reader) -> Hint | None:
         url = address + addressees.get_api_path(request)
         fix = f"call {url} from inside the cluster, or {fix}"
     return Hint(cause, fix)
+
+
+def _asks_private_explainer(obj: Raw, request: Request, reader: Reader) -> bool:
+    """Return whether the host is the explainer's, and only that part of the service is private."""
+    visibility = registry.find_visibility(obj, reader)
+    is_only_part = bool(visibility.private_backends) and not visibility.is_private
+    return is_only_part and _select_component(obj, request) == "explainer"
+
+
+def _explain_private_explainer(obj: Raw, request: Request, reader: Reader) -> Hint:
+    ref = ref_of(obj)
+    host = naming.internal_host(
+        f"{ref.name}-explainer", ref.namespace, reader.settings.cluster_domain
+    )
+    return Hint(
+        f"the explainer of {ref} is cluster-local, so no public gateway serves it",
+        f"call http://{host}{addressees.get_api_path(request)} from inside the cluster, or remove "
+        "the visibility label in spec.explainer.labels to publish it",
+    )
 
 
 def _explain_withheld(obj: Raw, request: Request, reader: Reader) -> Hint | None:
@@ -94,11 +114,8 @@ def _iter_reasons(obj: Raw, request: Request, reader: Reader) -> Iterator[Hint]:
         yield Hint(f"it has the label {label}: {CLUSTER_LOCAL}", "remove the label")
     if addressees.is_standard(obj):
         yield from _iter_standard_settings(reader)
-    component = _select_component(obj, request)
-    if addressees.is_standard(obj) and not (
-        component == "explainer" and privacy_signs.has_private_explainer(obj, reader)
-    ):
         return
+    component = _select_component(obj, request)
     own_labels = get_mapping(obj, "spec", component, "labels")
     if label := _find_label(own_labels, obj, reader):
         yield Hint(f"spec.{component}.labels has {label}: {CLUSTER_LOCAL}", "remove the label")

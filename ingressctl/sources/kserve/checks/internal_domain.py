@@ -15,6 +15,7 @@ from ingressctl.api.refs import Ref
 from ingressctl.core import naming
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader
+from ingressctl.core.source import privacy_signs
 from ingressctl.core.source.cluster_local import has_any_local_label
 from ingressctl.finding_codes import codes
 from ingressctl.sources.kserve.inferenceservice.routes import component_hosts
@@ -24,6 +25,8 @@ def check_service(service: InferenceService, reader: Reader) -> Finding | None:
     """Return a finding if a Knative-mode service is internal because of its domain."""
     entry_labels = dict(service.components)[service.entry].labels or {}
     if has_any_local_label(service.labels) or has_any_local_label(entry_labels):
+        return None
+    if privacy_signs.find(service.raw, reader):  # it has a finding of its own
         return None
     domain = f"svc.{reader.settings.cluster_domain}"
     url = get_text(service.status, "components", service.entry, "url")

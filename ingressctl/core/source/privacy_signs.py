@@ -9,6 +9,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 from contextlib import suppress
+from functools import lru_cache
 
 from ingressctl.api.access import settings as access
 from ingressctl.api.annotations import keys
@@ -19,7 +20,7 @@ from ingressctl.api.kserve.inferenceservices import (
     KNATIVE_VISIBILITY,
     KSERVE_VISIBILITY,
 )
-from ingressctl.api.refs import Raw, format_annotation_path, kind_of, ref_of
+from ingressctl.api.refs import MAPPINGS, Raw, format_annotation_path, kind_of, ref_of
 from ingressctl.api.switches import Switch
 from ingressctl.core.access import controller_annotations
 from ingressctl.core.kinds import INFERENCE_GRAPH, INFERENCE_SERVICE
@@ -35,6 +36,8 @@ OPENSHIFT_AI_NAMESPACES = ("redhat-ods-applications", "opendatahub")
 
 def find(obj: Raw, reader: Reader) -> Finding | None:
     """Return the sign that closes all hosts of an InferenceService or graph, if it has one."""
+    if not _may_have_sign((obj.get("metadata"), *_list_parts(obj).values())):
+        return None
     if not reader.is_enabled(Switch.CLOSE_UNPROTECTED_HOSTS):
         return None
     return find_mistaken_label(obj, reader) or find_ignored_authentication(obj, reader)
@@ -42,18 +45,20 @@ def find(obj: Raw, reader: Reader) -> Finding | None:
 
 def find_mistaken_label(obj: Raw, reader: Reader) -> Finding | None:
     """Return a misspelled or misplaced visibility label of a service or graph."""
-    spec = get_mapping(obj, "spec")
-    # A sign on the explainer closes only the explainer, because no prediction passes through it.
-    parts = {f"spec.{name}": get_mapping(spec, name) for name in ("predictor", "transformer")}
-    for index, canary in enumerate(list_items(spec, "canary")):
-        parts[f"spec.canary[{index}].predictor"] = get_mapping(canary, "predictor")
-    return _find_mistake(obj, parts, reader)
+    is_knative = is_in_knative_mode(obj, reader)
+    nested = tuple(
+        path
+        for path, part in _list_parts(obj).items()
+        if not (is_knative and get_text(part, "labels", KNATIVE_VISIBILITY) == CLUSTER_LOCAL)
+    )
+    right = KNATIVE_VISIBILITY if is_knative else KSERVE_VISIBILITY
+    return _select_sign(visibility_mistakes.find(LabeledObject(obj, right, nested=nested), reader))
 
 
 def has_knative_sign(obj: Raw, reader: Reader) -> bool:
     """Return whether a Knative Service or Route that a user wrote has a mistaken label."""
     holders = (get_mapping(obj, "metadata"), get_mapping(obj, "spec", "template", "metadata"))
-    if not (reader.is_enabled(Switch.CLOSE_UNPROTECTED_HOSTS) and _mentions_visibility(holders)):
+    if not (reader.is_enabled(Switch.CLOSE_UNPROTECTED_HOSTS) and _may_have_sign(holders)):
         return False
     subject = LabeledObject(obj, KNATIVE_VISIBILITY, nested=("spec.template.metadata",))
     found = visibility_mistakes.find(subject, reader)
@@ -90,29 +95,35 @@ def is_in_knative_mode(obj: Raw, reader: Reader) -> bool:
     return configmaps.LEGACY_MODES.get(mode, mode) != "Standard"
 
 
-def _find_mistake(obj: Raw, parts: dict[str, Raw], reader: Reader) -> Finding | None:
-    """`parts` has the components by their paths. Knative's label is right on them in its mode."""
-    if not _mentions_visibility((get_mapping(obj, "metadata"), *parts.values())):
-        return None
-    is_knative = is_in_knative_mode(obj, reader)
-    nested = tuple(
-        path
-        for path, part in parts.items()
-        if not (is_knative and get_text(part, "labels", KNATIVE_VISIBILITY) == CLUSTER_LOCAL)
-    )
-    right = KNATIVE_VISIBILITY if is_knative else KSERVE_VISIBILITY
-    return _select_sign(visibility_mistakes.find(LabeledObject(obj, right, nested=nested), reader))
+def _list_parts(obj: Raw) -> dict[str, object]:
+    """Return the components by path. No prediction passes the explainer, so it is judged apart."""
+    spec = get_mapping(obj, "spec")
+    parts: dict[str, object] = {
+        "spec.predictor": spec.get("predictor"),
+        "spec.transformer": spec.get("transformer"),
+    }
+    for index, canary in enumerate(list_items(spec, "canary") if "canary" in spec else ()):
+        parts[f"spec.canary[{index}].predictor"] = canary.get("predictor")
+    return parts
 
 
-def _mentions_visibility(holders: Iterable[Raw]) -> bool:
+def _may_have_sign(holders: Iterable[object]) -> bool:
     """Most objects have no such key, and this runs several times in each reconcile."""
-    return any(
-        visibility_mistakes.is_candidate(key)
-        for holder in holders
-        if holder
-        for field in ("labels", "annotations")
-        for key in get_mapping(holder, field)
+    for holder in holders:
+        if isinstance(holder, MAPPINGS):
+            for entries in (holder.get("labels"), holder.get("annotations")):
+                if isinstance(entries, MAPPINGS) and any(map(_may_be_sign, entries)):
+                    return True
+    return False
+
+
+@lru_cache(maxsize=4096)
+def _may_be_sign(key: object) -> bool:
+    is_authentication = (
+        key == inferenceservices.OPENSHIFT_AUTH_ANNOTATION
+        or controller_annotations.is_controller_key(str(key))
     )
+    return is_authentication or visibility_mistakes.is_candidate(key)
 
 
 def _select_sign(mistakes: Iterable[Finding]) -> Finding | None:

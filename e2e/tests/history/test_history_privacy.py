@@ -59,7 +59,8 @@ def test_a_transformer_that_is_kept_for_a_graph_closes(bed, shell, layer):
     wait_for_status(200, "kept", "iris", "iris-predictor", "iris-transformer", "chain")
 
     shell.run(f"kubectl label isvc iris -n kept {LABEL}=cluster-local")
-    wait_for_status(404, "kept", "iris", "iris-predictor", "iris-transformer")
+    wait_for_status(404, "kept", "iris", "iris-predictor", "iris-transformer", "chain")
+    shell.run("kubectl label inferencegraph chain -n kept networking.kserve.io/visibility=exposed")
     wait_for_status(200, "kept", "chain")
 
     shell.run(f"kubectl label isvc iris -n kept {LABEL}-")

@@ -6,12 +6,13 @@ inserting a rule shows as a single change.
 
 from __future__ import annotations
 
-import difflib
 import json
+from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any, Literal
 
 from ingressctl.api.formats import masking
+from ingressctl.api.formats.line_diff import LineMatcher
 from ingressctl.api.records import Record, replace
 from ingressctl.api.refs import Raw, Ref, controller_ref, kind_of, uid_of
 from ingressctl.core.drift import server_defaults
@@ -88,9 +89,7 @@ def format_unified(item: Change, *, margin: str = "", context: int = 3) -> list[
         mark, value = MARKS[item.action], after or before
         return yaml_writer.dump_lines(value, ordered=True, margin=f"{margin}{mark}")
     old, new = _to_lines(before), _to_lines(after)
-    matcher = difflib.SequenceMatcher(
-        None, [line.text for line in old], [line.text for line in new], autojunk=False
-    )
+    matcher = LineMatcher([line.text for line in old], [line.text for line in new])
     return [
         f"{margin}{text}"
         for group in matcher.get_grouped_opcodes(context)
@@ -186,11 +185,12 @@ def _compare_lists(before: list[Any], after: list[Any], path: str) -> Iterator[F
 def index_by_identity(values: list[Any]) -> dict[str, Any]:
     """Index list items by identity, numbering duplicates."""
     named: dict[str, Any] = {}
+    counts: Counter[str] = Counter()
     for value in values:
-        name, count = _identify(value), 2
-        key = name
+        key = name = _identify(value)
         while key in named:
-            key, count = f"{name}#{count}", count + 1
+            counts[name] += 1
+            key = f"{name}#{counts[name] + 1}"
         named[key] = value
     return named
 

@@ -244,11 +244,13 @@ def preview(target: Target, edit: Edit, output_format: str, printer: Printer) ->
         printer.info(line)
 
 
-def save(target: Target, request: Request, cluster: options.BaselineFlags | None) -> None:
+def save(
+    target: Target, request: Request, cluster: options.BaselineFlags | None, printer: Printer
+) -> None:
     """Write the edit to the cluster, or without one to the file. Raises CommandError."""
     if cluster is None:
         storage.save_to_file(
-            target.ref, lambda obj: compute(obj, target, request).obj, target.context
+            target.ref, lambda obj: compute(obj, target, request).obj, target.context, printer
         )
     else:
         save_to_cluster(target, request, cluster)

@@ -16,6 +16,7 @@ from ingressctl.cli import options
 from ingressctl.cli.exit_status import CommandError
 from ingressctl.cli.inputs import cluster_reader
 from ingressctl.cli.inputs.command_context import CommandContext
+from ingressctl.cli.output.console import Printer
 from ingressctl.core import finding_facts
 from ingressctl.plan.manifests import last_applied, yaml_editor
 from ingressctl.reconcile.resources import kind_names
@@ -23,7 +24,9 @@ from ingressctl.reconcile.resources import kind_names
 FIELD_MANAGER = "ingressctl-canary"
 
 
-def save_to_file(ref: Ref, transform: Callable[[Raw], Raw], context: CommandContext) -> None:
+def save_to_file(
+    ref: Ref, transform: Callable[[Raw], Raw], context: CommandContext, printer: Printer
+) -> None:
     """Edit the object in the file that defines it. Raises CommandError."""
     name = _find_file(ref, context)
 
@@ -36,13 +39,16 @@ def save_to_file(ref: Ref, transform: Callable[[Raw], Raw], context: CommandCont
 
     before = context.texts[name]
     try:
-        _replace_file(Path(name), before, yaml_editor.edit_objects(before, transform_target))
+        edited = yaml_editor.edit_objects(before, transform_target)
+        _replace_file(Path(name), before, edited.data)
     except yaml_editor.YamlEditError as error:
         remedy = "make the change that --dry-run shows in an editor"
         raise CommandError.of(f"was not changed: {error}", remedy, name) from None
     except OSError as error:
         remedy = "check that the file and its directory are writable"
         raise CommandError.of(f"cannot be written: {error.strerror}", remedy, name) from None
+    for comment in edited.dropped_comments:
+        printer.warn(f"notice: {name}: removed a comment together with its value: {comment}")
 
 
 def _find_file(ref: Ref, context: CommandContext) -> str:

@@ -225,7 +225,7 @@ def _edit(
         staged = promotion.ClusterPromotion(service, request, cluster, printer)
         staged.run(edit.staged_canary, seconds or promotion.DEFAULT_TIMEOUT_SECONDS)
     elif edit.obj != service.obj:
-        changes.save(service, request, cluster)
+        changes.save(service, request, cluster, printer)
         if cluster is None:
             file = service.context.overlay.origins[service.ref].file
             printer.info(f"notice: edited {file}; traffic changes once you apply it")

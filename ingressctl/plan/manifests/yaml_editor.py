@@ -2,6 +2,7 @@
 
 Dumping a parsed document would normalize its indentation and spacing, so only the ranges of changed
 values are rewritten. The result is parsed again and rejected unless it has the intended values.
+`yaml_comments` keeps the comments of values that move.
 """
 
 from __future__ import annotations
@@ -9,12 +10,13 @@ from __future__ import annotations
 import json
 import re
 from collections.abc import Callable
-from typing import Any
+from typing import Any, NamedTuple
 
 from yaml import YAMLError
 
+from ingressctl.api.formats.line_diff import LineMatcher
 from ingressctl.api.refs import Raw
-from ingressctl.plan.manifests import yaml_parser, yaml_spans, yaml_writer
+from ingressctl.plan.manifests import yaml_comments, yaml_parser, yaml_spans, yaml_writer
 from ingressctl.plan.manifests.yaml_spans import Entry, Node
 
 _BOM = b"\xef\xbb\xbf"
@@ -25,15 +27,22 @@ _LINE_END = re.compile(r"\r?\n|\Z")
 
 _Kept = dict[int, tuple[Any, Any] | None]
 """The old and new value of each entry that stays, by its index. None leaves its text as it is."""
-_Added = list[tuple[str | None, Any]]
-"""The key and value of each new entry. A list item has no key."""
+_Added = list[tuple[int, str | None, Any]]
+"""The index of the entry that each new one precedes, its key and its value. An item has no key."""
 
 
 class YamlEditError(ValueError):
     """The text cannot be edited safely. The message is user-facing."""
 
 
-def edit_objects(data: bytes, transform: Callable[[Raw], Raw]) -> bytes:
+class EditedFile(NamedTuple):
+    """A file's new content, and the comments that were removed together with their values."""
+
+    data: bytes
+    dropped_comments: list[str]
+
+
+def edit_objects(data: bytes, transform: Callable[[Raw], Raw]) -> EditedFile:
     """Apply `transform` to each document and List item. Raises YamlEditError."""
     bom = _BOM if data.startswith(_BOM) else b""
     try:
@@ -47,9 +56,9 @@ def edit_objects(data: bytes, transform: Callable[[Raw], Raw]) -> bytes:
         for root, old, new in zip(yaml_spans.parse(text), before, after, strict=True):
             if old != new:
                 editor.update(root, old, new, in_flow=False)
-        result = editor.render()
+        result, dropped = yaml_comments.restore(text, editor.render(), editor.list_ranges())
         if _load(result) == after:
-            return bom + result.encode()
+            return EditedFile(bom + result.encode(), dropped)
     except (YAMLError, yaml_parser.YamlError) as error:
         raise YamlEditError("it uses YAML syntax that cannot be edited in place") from error
     raise YamlEditError("the edit would change other values")
@@ -100,6 +109,10 @@ class _Editor:
             position = max(position, end)
         return "".join((*parts, self._text[position:]))
 
+    def list_ranges(self) -> list[yaml_comments.Range]:
+        """Return the ranges of the text that are replaced."""
+        return [(start, end) for start, end, _ in self._replacements]
+
     def update(self, node: Node, old: Any, new: Any, *, in_flow: bool) -> bool:
         """Edit a node in place. Return False if its whole entry must be rewritten instead."""
         if node.kind == "alias":
@@ -141,15 +154,18 @@ class _Editor:
                 continue
             text = self._format_entry(entry.key, after, node, entry)
             self._replacements.append((entry.start, entry.node.end, text))
-        for key, value in added:
-            self._insert_after(node.entries[max(kept)], node, key, value)
+        for following, key, value in added:
+            if earlier := [index for index in kept if index < following]:
+                self._insert_after(node.entries[max(earlier)], node, key, value)
+            else:
+                self._insert_first(node, min(kept), value)
         return True
 
     def _match_keys(self, node: Node, old: Raw, new: Raw) -> tuple[_Kept, _Added]:
         """Match a mapping's entries by key. Those that are not returned as kept are removed.
 
         From ``{<<: *base, a: 1, b: 2}`` to base's fields with ``a: 5`` and ``c: 3``, the result is
-        ``{0: None, 1: (1, 5)}`` and ``[("c", 3)]``. The merge key stays, and `b` is removed.
+        ``{0: None, 1: (1, 5)}`` and ``[(3, "c", 3)]``. The merge key stays, and `b` goes.
         """
         effective = {entry.key: entry for entry in node.entries}  # the last duplicate wins
         kept: _Kept = {}
@@ -165,7 +181,7 @@ class _Editor:
             elif key in new or key not in old:
                 kept[index] = None  # an earlier duplicate, or a key that the parser has renamed
         return kept, [
-            (key, value)
+            (len(node.entries), key, value)
             for key, value in new.items()
             if key not in effective and implied.get(key, _MISSING) != value
         ]
@@ -213,6 +229,18 @@ class _Editor:
         text = separator + self._format_entry(key, value, node, last)
         self._replacements.append((position, position, text))
 
+    def _insert_first(self, node: Node, index: int, value: Any) -> None:
+        """Insert an item before the first one that stays, and before the comment above that."""
+        first = node.entries[index]
+        text, prefix = self._format_entry(None, value, node, first), self._get_prefix(first)
+        if node.is_flow:
+            position, text = first.start, text + (", " if prefix.strip() else f",\n{prefix}")
+        elif prefix.strip() or self._get_prefix(node.entries[0]).strip():  # a list in a list
+            position, text = first.start, f"{text}\n{' ' * len(prefix)}"
+        else:
+            position, text = self._find_first_line(node, index), f"{prefix}{text}\n"
+        self._replacements.append((position, position, text))
+
     def _format_entry(self, key: str | None, value: Any, node: Node, sibling: Entry) -> str:
         wrapped = [value] if key is None else {key: value}
         if node.is_flow:
@@ -228,10 +256,33 @@ class _Editor:
 
 
 def _match_items(old: list[Any], new: list[Any]) -> tuple[_Kept, _Added]:
-    """Match items by position, dropping those that differ while the list is too long."""
+    """Match items by identity, so that each comment stays with its item.
+
+    An item without a name may also be edited into the one that takes its place.
+    """
+    if old == new:
+        return {index: (item, item) for index, item in enumerate(old)}, []
+    before, after = _identify_items(old), _identify_items(new)
+    # Items of one identity, such as those that have none, are told apart by their content.
+    if len(set(before)) < len(before) or len(set(after)) < len(after):
+        matcher = LineMatcher([*map(repr, old)], [*map(repr, new)])
+    else:
+        matcher = LineMatcher(before, after)
     kept: _Kept = {}
-    for index, item in enumerate(old):
-        pending = len(new) - len(kept)
-        if pending and (item == new[len(kept)] or len(old) - index <= pending):
-            kept[index] = (item, new[len(kept)])
-    return kept, [(None, item) for item in new[len(kept) :]]
+    added: _Added = []
+    for tag, start, end, new_start, new_end in matcher.get_opcodes():
+        for index, position in enumerate(range(new_start, new_end), start):
+            if index < end and (tag == "equal" or _may_replace(before[index], after[position])):
+                kept[index] = (old[index], new[position])
+            else:
+                added.append((min(index, end), None, new[position]))
+    return kept, added
+
+
+def _identify_items(items: list[Any]) -> list[yaml_spans.Identity]:
+    (root,) = yaml_spans.parse(yaml_writer.dump(items))
+    return [yaml_spans.identify(entry.node) for entry in root.entries]
+
+
+def _may_replace(old: yaml_spans.Identity, new: yaml_spans.Identity) -> bool:
+    return old == new or not {old[0], new[0]} & yaml_spans.NAMED

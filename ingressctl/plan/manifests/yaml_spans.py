@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator
 from dataclasses import dataclass, field
 from typing import Any, Literal
@@ -42,6 +43,27 @@ def parse(text: str) -> list[Node]:
         for event in stream
         if isinstance(event, events.DocumentStartEvent)
     ]
+
+
+Identity = tuple[str, str]
+"""What tells a list item from its siblings: a field and its value, or a kind of item and text."""
+
+NAMED = frozenset({"name", "flag"})
+"""The kinds of identity that an item keeps through every edit."""
+
+
+def identify(node: Node) -> Identity:
+    """Return the identity of a list item, such as a variable's name or ``--workers``."""
+    if node.kind == "scalar" and re.match(r"--?[A-Za-z]", node.value):
+        return "flag", node.value.partition("=")[0]
+    fields = {entry.key: entry.node for entry in node.entries}
+    for holder in ("predictor", "metadata"):
+        if holder in fields:
+            return identify(fields[holder])
+    for key in ("name", "tag", "revisionName", "mountPath", "key", "containerPort"):
+        if key in fields:
+            return key, fields[key].value
+    return node.kind, node.value
 
 
 def find_line_start(text: str, position: int) -> int:

@@ -21,6 +21,16 @@ EDITS = {
     "remove-last": ("a: 1\nb: 2", "a: 1"),
     "remove-text": ("a: 1\nb: |\n  x\n\n# c\nc: 1\n", "a: 1\n\n# c\nc: 1\n"),
     "remove-item": ("a:\n- # one\n  b: 1\n# two\n- b: 2\n", "a:\n# two\n- b: 2\n"),
+    "insert-item": ("a:\n# w\n- --w=2 # two\n", 'a:\n- "--f"\n# w\n- "--w=3" # two\n'),
+    "insert-between": ("a: [1, 3]\n", "a: [0, 1, 2, 3]\n"),
+    "reorder": (
+        "a:\n- name: b  # bee\n- name: c\n- name: d\n",
+        "a:\n- name: c\n- name: d\n- name: b  # bee\n",
+    ),
+    "move-out-of-a-list": (
+        "p:\n  u: 1 # old\n  v: 1\nc:\n- p:\n    # why\n    v: 2  # vee\n    u: '# 2' # new\n",
+        'p:\n  # new\n  u: "# 2" # old\n  # why\n  v: 2  # vee\n',
+    ),
     "remove-after-dash": ("a:\n  - b: 1\n    c: 2\n", "a:\n  - c: 2\n"),
     "remove-only-key": ("a:\n  b: 1\nc: 1\n", "a: {}\nc: 1\n"),
     "flow": ("a: {b: 1, c: 2, d: 3}\n", "a: {c: 2}\n"),
@@ -46,7 +56,13 @@ def test_only_changed_values_are_rewritten(name, windows):
         ("\ufeff" + text.replace("\n", "\r\n") if windows else text).encode()
         for text in EDITS[name]
     )
-    assert yaml_editor.edit_objects(before, lambda _: load(after)) == after
+    assert yaml_editor.edit_objects(before, lambda _: load(after)).data == after
+
+
+def test_the_comments_of_removed_values_are_returned_and_not_given_to_others():
+    before = b"a:\n- name: b  # bee\n- name: c\nn: 1\nl:\n- n: 2  # two\n"
+    after = b"a:\n- name: x\n- name: c\nn: 1\n"
+    assert yaml_editor.edit_objects(before, lambda _: load(after)) == (after, ["# bee", "# two"])
 
 
 def test_an_edit_that_would_change_another_value_is_rejected():
@@ -63,9 +79,9 @@ VALUES = st.recursive(
 DUMPERS = [yaml.safe_dump, json.dumps, lambda value: yaml.safe_dump(value, indent=4)]
 
 
-@settings(max_examples=150, deadline=None, derandomize=True)
+@settings(max_examples=300, deadline=None, derandomize=True)
 @given(VALUES, VALUES, st.sampled_from(DUMPERS))
 def test_any_value_can_be_replaced(old, new, dump):
     data = dump({"spec": old, "z": 1}).encode()
     edited = yaml_editor.edit_objects(data, lambda obj: {**obj, "spec": new})
-    assert load(edited) == {"spec": new, "z": 1}
+    assert load(edited.data) == {"spec": new, "z": 1}

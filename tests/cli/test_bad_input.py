@@ -44,6 +44,8 @@ def write(path: Path, text: str | bytes) -> Path:
         ("a: [\n", "m.yaml:2: is not valid YAML"),
         ("kind: Service\nmetadata: {name: a}\n", "m.yaml:1: has no apiVersion"),
         ("", "m.yaml: contains no objects"),
+        (b"a: b\n<<<<<<< HEAD\nc: d\n=======\nc: e\n>>>>>>> topic\n", "resolve the merge conflict"),
+        (b"```yaml\na: b\n```\n", "remove the Markdown code fence"),
         (b"\0\0\0", "m.yaml: is a binary file"),
         (b"\xff\xfea\0b", "m.yaml: is a binary file"),
         (b"caf\xe9: 1\n", "m.yaml: is not UTF-8 text (line 1)"),

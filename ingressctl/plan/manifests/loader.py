@@ -262,6 +262,10 @@ def _read_chunk(chunk: bytes, offset: int, collector: _Collector) -> None:
 
 
 def _suggest_yaml_fix(chunk: bytes) -> str:
+    if re.search(rb"^(?:<{7}|={7}|>{7})(?:\s|$)", chunk, re.MULTILINE):
+        return "resolve the merge conflict, and remove its <<<<<<<, ======= and >>>>>>> lines"
+    if re.search(rb"^(?:```|~~~)", chunk, re.MULTILINE):
+        return "remove the Markdown code fence, and any text outside it"
     if b"{{" in chunk:
         return "render templates first, for example with helm template"
     if b"\t" in chunk:

@@ -6,7 +6,8 @@ related object is evidence that the files were meant to define the one that they
 
 from __future__ import annotations
 
-from collections.abc import Collection
+import bisect
+from collections.abc import Collection, Iterable, Iterator
 
 from ingressctl.api.formats import spelling
 from ingressctl.api.formats.mappings import get_mapping
@@ -33,6 +34,8 @@ _INSTALLERS: dict[Kind, tuple[str, ...]] = {
 """The kinds that install objects which no file shows, with the field that names the namespace."""
 _ANY_NAMESPACE = "*"
 _HTTP_PORT = 80
+_NEIGHBORS = 12
+"""A missing name is compared with this many names on each side of it in alphabetical order."""
 _INSTALLED_SERVICES = frozenset(
     {
         "knative-local-gateway",
@@ -72,7 +75,10 @@ def is_missing(ref: Ref, reader: Reader, *, port: int = 0) -> bool:
     if kind not in (SERVICE, SECRET, KNATIVE_SERVICE):
         return True
     # Most Services and Secrets have nothing to do with routing, such as those of a database.
-    return any(_may_be_meant(obj, ref, port) for obj in reader.snapshot.list(kind, ref.namespace))
+    memo, key = reader.snapshot.memo, (_Peers, kind, ref.namespace)
+    if key not in memo:
+        memo[key] = _Peers(reader.snapshot.list(kind, ref.namespace))
+    return any(_may_be_meant(obj, ref, port) for obj in memo[key].iter_candidates(ref.name))
 
 
 def has_proof(ref: Ref, kinds: Collection[Kind], reader: Reader) -> bool:
@@ -110,6 +116,39 @@ def _get_target_namespace(obj: Raw, path: tuple[str, ...]) -> str:
     ref = ref_of(obj)
     own = _ANY_NAMESPACE if ref.group == "argoproj.io" else ref.namespace or "default"
     return own if not value or "{{" in str(value) else str(value)
+
+
+class _Peers:
+    """The objects of one kind and namespace, so that a missing one is not compared with all."""
+
+    def __init__(self, objects: Iterable[Raw]) -> None:
+        self._by_name = {ref_of(obj).name: obj for obj in objects}
+        self._forwards = sorted(self._by_name)
+        self._backwards = sorted(name[::-1] for name in self._by_name)
+        written = (obj for obj in self._by_name.values() if not controller_of(obj))
+        self._examples = {_describe_shape(obj): obj for obj in written}
+
+    def iter_candidates(self, name: str) -> Iterator[Raw]:
+        """Yield one object of each shape, and those whose name starts or ends most like `name`."""
+        yield from self._examples.values()
+        names = {
+            *(name[:end] for end, character in enumerate(name) if character == "-"),
+            *_list_neighbors(name, self._forwards),
+            *(item[::-1] for item in _list_neighbors(name[::-1], self._backwards)),
+        }
+        yield from (self._by_name[item] for item in names if item in self._by_name)
+
+
+def _list_neighbors(name: str, names: list[str]) -> list[str]:
+    position = bisect.bisect(names, name)
+    return names[max(position - _NEIGHBORS, 0) : position + _NEIGHBORS]
+
+
+def _describe_shape(obj: Raw) -> tuple[object, ...]:
+    """Return what `_may_be_meant` reads of an object, besides its name."""
+    spec = obj.get("spec") or {}
+    ports = (item.get("port") for item in spec.get("ports") or ())
+    return str(obj.get("type")), bool(spec.get("externalName")), *map(str, ports)
 
 
 def _may_be_meant(obj: Raw, missing: Ref, port: int) -> bool:

@@ -3,14 +3,14 @@
 Providers read their objects into a `Table`, sorted by their gateway's precedence rules. Evaluation
 is then the same for all of them: select the gateway, the most specific host and the first matching
 rule. Routes rejected by a listener, namespace policy or missing grant stay in the table with a
-reason for `explain`. Virtual hosts are indexed by gateway and host, so lookup time does not grow
-with their number.
+reason for `explain`. Virtual hosts are indexed by gateway and host, and the rules of a large host
+by path and header, so lookup time does not grow with their number.
 """
 
 from __future__ import annotations
 
 import re
-from collections.abc import Callable, Container, Iterable, Iterator, Mapping
+from collections.abc import Callable, Container, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from functools import cached_property
 from typing import Literal
@@ -33,6 +33,7 @@ from ingressctl.core.model import (
 )
 from ingressctl.core.normalization import Normalization
 from ingressctl.core.results.outcome import Finding
+from ingressctl.core.rule_index import RuleIndex
 from ingressctl.core.values import Value
 from ingressctl.finding_codes import codes
 
@@ -41,6 +42,9 @@ NO_BACKEND = 503
 
 MODEL_HEADER = ":model"
 """Stands for the body's `model` among the headers of the requests and matches of route tables."""
+
+_MIN_INDEXED_RULES = 24
+"""Scanning fewer rules is faster than indexing them."""
 
 _PORT = re.compile(r":\d+$")
 
@@ -278,10 +282,6 @@ class NoRoute:
     virtual_host: str = ""
 
 
-NarrowRules = Callable[[VirtualHost, Request], Iterable[TableRule]]
-"""Return a host's rules in their order, without some that cannot match a request."""
-
-
 @dataclass(frozen=True)
 class Table:
     """The routes defined by one provider's objects.
@@ -309,6 +309,30 @@ class Table:
         return {key: tuple(hosts) for key, hosts in found.items()}
 
     @cached_property
+    def _rule_indexes(self) -> dict[int, RuleIndex]:
+        """The indexes that have been built so far, by the `id` of their virtual host."""
+        return {}
+
+    @cached_property
+    def _rejections(self) -> Mapping[str, list[int]]:
+        """The positions in `refusals`, by host pattern."""
+        found: dict[str, list[int]] = {}
+        for position, refusal in enumerate(self.refusals):
+            for host in refusal.hosts:
+                found.setdefault(host.lower() or "*", []).append(position)
+        return found
+
+    @cached_property
+    def _findings_by_subject(self) -> Mapping[Ref | str, list[int]]:
+        """The positions in `findings`, by their object and by its name as a gateway."""
+        found: dict[Ref | str, list[int]] = {}
+        for position, finding in enumerate(self.findings):
+            for subject in finding.refs[:1]:
+                found.setdefault(subject, []).append(position)
+                found.setdefault(f"{subject.namespace}/{subject.name}", []).append(position)
+        return found
+
+    @cached_property
     def entries(self) -> tuple[str, ...]:
         """The gateway names, in order of first appearance."""
         bound = (entry for virtual_host in self.hosts for entry in virtual_host.entries)
@@ -326,6 +350,15 @@ class Table:
         rule. If no rule matches, the result is 404: Envoy, Istio and Gateway API never fall back to
         a less specific host.
         """
+        return self._match(request, lambda host, _: host.rules)
+
+    def match_briefly(self, request: Request) -> Hop | NoRoute:
+        """Like `match`, but the losers include only the rules that `narrow` keeps."""
+        return self._match(request, self.narrow)
+
+    def _match(
+        self, request: Request, list_rules: Callable[[VirtualHost, Request], Sequence[TableRule]]
+    ) -> Hop | NoRoute:
         candidates = list(self.candidates(request))
         if not candidates:
             return NoRoute(
@@ -334,30 +367,55 @@ class Table:
                 (*self._iter_listener_mismatches(request), *self._list_rejections(request)),
             )
         pattern, virtual_host = candidates[0]
-        hidden = _list_shadowed_rules(pattern, candidates[1:])
+        hidden = [
+            SkippedRule(rule.source, rule.name, f"its host {other} is less specific than {pattern}")
+            for other, host in candidates
+            if other != pattern  # the same host on another port is not hidden
+            for rule in list_rules(host, request)
+        ]
+        rules = list_rules(virtual_host, request)
         losers: list[SkippedRule] = []
-        for index, rule in enumerate(virtual_host.rules):
+        for index, rule in enumerate(rules):
             found = _evaluate_rule(rule, request, pattern)
             if isinstance(found, SkippedRule):
                 losers.append(found)
                 continue
-            later = virtual_host.rules[index + 1 :]
+            later = rules[index + 1 :]
             losers += [SkippedRule(late.source, late.name, "comes later") for late in later]
             return replace(found, losers=(*losers, *hidden, *self._list_rejections(request)))
         return NoRoute(
             request.entry, 404, (*losers, *hidden, *self._list_rejections(request)), pattern
         )
 
-    def find_hop(self, request: Request, narrow: NarrowRules | None = None) -> Hop | None:
+    def find_hop(self, request: Request) -> Hop | None:
         """Return the hop that `match` selects, without the cost of explaining the other rules."""
         for pattern, virtual_host in self.candidates(request):
-            for rule in narrow(virtual_host, request) if narrow else virtual_host.rules:
+            for rule in self.narrow(virtual_host, request):
                 if len(rule.matches) == 1 and rule.matches[0].never:
                     continue
                 if isinstance(found := _evaluate_rule(rule, request, pattern), Hop):
                     return found
             break
         return None
+
+    def narrow(self, host: VirtualHost, request: Request) -> Sequence[TableRule]:
+        """Return the rules of one of `hosts` in order, without some that cannot match the request.
+
+        A rule with an invalid regular expression always stays, so that it is reported.
+        """
+        if len(host.rules) < _MIN_INDEXED_RULES:
+            return host.rules
+        if id(host) not in self._rule_indexes:
+            self._rule_indexes[id(host)] = RuleIndex(
+                () if any(map(pattern_fault, rule.matches)) else rule.matches for rule in host.rules
+            )
+        return [host.rules[position] for position in self._rule_indexes[id(host)].find(request)]
+
+    def list_findings(self, routes: Iterable[Ref], entry: str) -> list[Finding]:
+        """Return the findings about some routes and a gateway, in order."""
+        subjects: set[Ref | str] = {entry, *routes}
+        found = (self._findings_by_subject.get(subject, ()) for subject in subjects)
+        return [self.findings[position] for position in sorted(set().union(*found))]
 
     def pattern_faults(self, *, trusted: Container[Ref] = ()) -> Iterator[tuple[TableRule, str]]:
         """Yield (rule, error) for each invalid regex outside the `trusted` objects."""
@@ -405,11 +463,14 @@ class Table:
             yield from (SkippedRule(source, "", reason) for source in sources)
 
     def _list_rejections(self, request: Request) -> tuple[SkippedRule, ...]:
+        if not self.refusals:
+            return ()
+        found = (self._rejections.get(pattern, ()) for pattern in patterns(request.bare_host))
+        refusals = (self.refusals[position] for position in sorted(set().union(*found)))
         return tuple(
             SkippedRule(refusal.source, "", refusal.reason)
-            for refusal in self.refusals
+            for refusal in refusals
             if refusal.entry in ("", request.entry)
-            and any(host_matches(host, request.bare_host) for host in refusal.hosts)
         )
 
 
@@ -541,21 +602,6 @@ def header_matches(header: HeaderMatch, value: str | None) -> bool:
     if header.kind == "prefix":
         return value.startswith(header.value)
     return re2.full_match(header.value, value)
-
-
-def _list_shadowed_rules(
-    pattern: str, candidates: Iterable[tuple[str, VirtualHost]]
-) -> list[SkippedRule]:
-    """Return the rules hidden by a more specific host.
-
-    The same host on another port does not count as hidden.
-    """
-    return [
-        SkippedRule(rule.source, rule.name, f"its host {other} is less specific than {pattern}")
-        for other, virtual_host in candidates
-        if other != pattern
-        for rule in virtual_host.rules
-    ]
 
 
 def _build_hop(

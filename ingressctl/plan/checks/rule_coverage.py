@@ -9,7 +9,7 @@ from typing import NamedTuple
 from ingressctl.api.formats import re2
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Ref
-from ingressctl.core.model import Match, PathMatch
+from ingressctl.core.model import HeaderMatch, Match, PathMatch
 from ingressctl.core.table import (
     Request,
     TableMatch,
@@ -58,17 +58,26 @@ class CoveredRule(NamedTuple):
 
 def list_covered(matches: Iterable[tuple[TableRule, TableMatch]]) -> Iterator[CoveredRule]:
     """Yield a rule for each of its matches that an earlier match covers."""
-    reachable: dict[str, list[tuple[TableRule, TableMatch]]] = {}
-    for rule, match in matches:
-        # Only a match whose path is a prefix of this one's can cover it.
+    reachable: dict[str, dict[HeaderMatch | None, list[int]]] = {}
+    listed = list(matches)
+    for position, (rule, match) in enumerate(listed):
+        # A match can only be covered by one whose path and conditions are a part of its own.
         path = match.match.path.value.lower() if match.match.path else ""
-        earlier = (item for end in range(len(path) + 1) for item in reachable.get(path[:end], ()))
+        conditions = (None, *match.match.headers, *match.query)
+        groups = filter(None, (reachable.get(path[:end]) for end in range(len(path) + 1)))
+        earlier = (
+            listed[item]
+            for group in groups
+            for item in sorted(item for key in conditions for item in group.get(key, ()))
+        )
         for early_rule, early_match in earlier:
             if _is_covered(match, early_match):
                 yield CoveredRule(rule, early_rule, early_match.match.path)
                 break
         else:
-            reachable.setdefault(path, []).append((rule, match))
+            group = reachable.setdefault(path, {})
+            rarest = min(conditions[1:], key=lambda key: len(group.get(key, ())), default=None)
+            group.setdefault(rarest, []).append(position)
 
 
 def list_unreachable(hosts: Iterable[VirtualHost]) -> list[tuple[TableRule, TableRule]]:

@@ -149,7 +149,7 @@ def _has_matching_rule(gateway: TableGateway, request: Request) -> bool:
 def _has_rejected_route(gateway: TableGateway, request: Request) -> bool:
     """Return whether a route for the host exists but the gateway did not admit it."""
     table, entry = gateway
-    answer = table.match(replace(request, entry=entry))
+    answer = table.match_briefly(replace(request, entry=entry))
     return isinstance(answer, NoRoute) and not answer.virtual_host and bool(answer.losers)
 
 

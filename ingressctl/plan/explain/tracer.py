@@ -39,6 +39,7 @@ from ingressctl.plan.explain.checks.outages import Outages
 from ingressctl.plan.explain.checks.pools import pool_checks
 from ingressctl.plan.explain.formats import as_json, render_text
 from ingressctl.plan.explain.gateway_selection import IsRelated, UnknownEntry
+from ingressctl.plan.explain.listener_handling import Evaluate
 from ingressctl.plan.explain.model import Attempt, Branch, CallTrace, Explanation
 from ingressctl.plan.explain.walker import Edge, Step, Walker
 from ingressctl.plan.routing import activator_path, cluster_dns, component_calls, gateway_topology
@@ -72,9 +73,19 @@ def explain(
 
 
 class Tracer:
-    """Traces any number of requests. With `has_credentials`, each passes authentication."""
+    """Traces any number of requests. With `has_credentials`, each passes authentication.
 
-    def __init__(self, tables: HostTables, now: datetime, *, has_credentials: bool = False) -> None:
+    To trace every URL of a shared host, pass `Table.match_briefly` as `evaluate`.
+    """
+
+    def __init__(
+        self,
+        tables: HostTables,
+        now: datetime,
+        *,
+        has_credentials: bool = False,
+        evaluate: Evaluate = Table.match,
+    ) -> None:
         self.tables, self.topology = tables, gateway_topology.discover(tables.reader)
         self.outages = Outages(self.topology)
 
@@ -84,6 +95,7 @@ class Tracer:
         self._walker = Walker(
             self.topology,
             tables.get_for_host,
+            evaluate=evaluate,
             authenticate=None if has_credentials else authenticate,
         )
 

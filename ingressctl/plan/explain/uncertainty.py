@@ -61,7 +61,7 @@ def _lacks_class(route: Ref, reader: Reader) -> bool:
 def _iter_rivals(table: Table, request: Request, rule: TableRule, reader: Reader) -> Iterator[str]:
     """Yield the later rules that the gateway may prefer. A generated route orders its own rules."""
     selected = next(table.candidates(request), None)
-    for other in selected[1].rules if selected else ():
+    for other in table.narrow(selected[1], request) if selected else ():
         is_open = match_order.is_assumed(rule, other, request.entry, reader)
         if not is_open or other.splits == rule.splits:
             continue
@@ -96,7 +96,7 @@ def list_undecided_rules(
 ) -> Iterator[tuple[TableRule, str]]:
     """Yield the rules before `answer` that may match, each with the reason it is unknown."""
     selected = next(table.candidates(request), None)
-    for rule in selected[1].rules if selected else ():
+    for rule in table.narrow(selected[1], request) if selected else ():
         if isinstance(answer, Hop) and rule is answer.rule:
             return
         for match in rule.matches:
@@ -117,12 +117,18 @@ def _list_unread_routes(table: Table, request: Request, reader: Reader) -> Itera
         hosts = get_list(get_spec(obj), "hosts")
         if any(host_matches(str(host), request.bare_host) for host in hosts):
             yield obj
-    for obj in reader.list(KNATIVE_ROUTE):
-        ref = ref_of(obj)
-        is_read = controller_of(obj) or reader.exists(Ref(*KNATIVE_INGRESS, *ref[2:]))
-        if not is_read and request.bare_host.startswith(f"{ref.name}."):
+    for obj in reader.derived(_list_unread_knative_routes, _list_unread_knative_routes):
+        if request.bare_host.startswith(f"{ref_of(obj).name}."):
             yield obj
     yield from _list_model_routes(request, reader)
+
+
+def _list_unread_knative_routes(reader: Reader) -> list[Raw]:
+    return [
+        obj
+        for obj in reader.list(KNATIVE_ROUTE)
+        if not controller_of(obj) and not reader.exists(Ref(*KNATIVE_INGRESS, *ref_of(obj)[2:]))
+    ]
 
 
 def _list_model_routes(request: Request, reader: Reader) -> Iterator[Raw]:

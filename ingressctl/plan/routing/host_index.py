@@ -29,11 +29,12 @@ ANY_HOST = "*"
 class HostIndex:
     """One provider's objects, indexed by host pattern."""
 
-    __slots__ = ("_by_host",)
+    __slots__ = ("_by_host", "objects")
 
     def __init__(self, objects: Iterable[Raw], *, cluster_domain: str) -> None:
         self._by_host: dict[str, dict[Ref, Raw]] = {}
-        for obj in objects:
+        self.objects = tuple(objects)
+        for obj in self.objects:
             ref = ref_of(obj)
             for host in list_host_patterns(obj, ref, cluster_domain):
                 self._by_host.setdefault(host, {})[ref] = obj
@@ -44,6 +45,12 @@ class HostIndex:
         for pattern in patterns(host):
             found |= self._by_host.get(pattern, {})
         return found
+
+    def count_wildcards(self, host: str) -> int:
+        """Return how many of a host's objects affect other hosts too."""
+        return sum(
+            len(self._by_host.get(pattern, ())) for pattern in patterns(host) if pattern != host
+        )
 
 
 def list_host_patterns(obj: Raw, ref: Ref, cluster_domain: str) -> Iterator[str]:

@@ -1,13 +1,16 @@
 """Build and cache route tables per host.
 
 Only the objects that mention a host are parsed, along with the routes Knative would create for it,
-so the cost of a trace does not grow with the number of services.
+so the cost of a trace does not grow with the number of services. If many wildcard routes would be
+parsed again for each of many hosts, those hosts share one table of all objects instead.
 """
 
 from __future__ import annotations
 
 import re
+from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping
+from itertools import chain
 
 from ingressctl.api.formats import urls
 from ingressctl.api.kserve import configmaps, inferencegraphs, inferenceservices
@@ -27,6 +30,8 @@ from ingressctl.sources.knative.domain_mapping import checks as mapping_checks
 from ingressctl.sources.kserve.common import configuration as config
 
 _NAME = re.compile(r"\.Name\b")
+_MAX_REPEATED_WILDCARDS = 8
+"""Up to this many wildcard routes may be parsed again for every host."""
 
 
 class HostTables:
@@ -55,6 +60,8 @@ class HostTables:
         self._emitted: dict[Ref, tuple[Raw, ...]] = {}
         self._tables: dict[str, tuple[Table, ...]] = {}
         self._shared_tables: dict[tuple[str, tuple[int, ...]], Table] = {}
+        self._complete_tables: dict[str, Table] = {}
+        self._repeated: Counter[str] = Counter()
         self._groups = _list_groups(reader)
 
     @property
@@ -66,10 +73,7 @@ class HostTables:
         """Return one table per provider for a lowercase host without a port."""
         if host not in self._tables:
             knative_routes = tuple(self._emit_missing_routes(host))
-            by_host = (
-                self._get_table(name, (*index.find(host).values(), *knative_routes))
-                for name, index in self._indexes.items()
-            )
+            by_host = (self._get_table(name, host, knative_routes) for name in self._indexes)
             self._tables[host] = (*self._carried, *by_host)
         return self._tables[host]
 
@@ -90,12 +94,25 @@ class HostTables:
                 self._emitted[ref] = knative_ingresses.emit(ingress, self.reader).objects
             yield from self._emitted[ref]
 
-    def _get_table(self, name: str, objects: tuple[Raw, ...]) -> Table:
-        """Return the table of the objects. The hosts of one service usually share it."""
+    def _get_table(self, name: str, host: str, knative_routes: tuple[Raw, ...]) -> Table:
+        """Return a provider's table for a host. The hosts of one service usually share it."""
+        index = self._indexes[name]
+        if (wildcards := index.count_wildcards(host)) > _MAX_REPEATED_WILDCARDS:
+            self._repeated[name] += wildcards
+            if self._repeated[name] > 2 * len(index.objects):
+                return self._get_complete_table(name)
+        objects = (*index.find(host).values(), *knative_routes)
         key = (name, tuple(map(id, objects)))  # the snapshot and `_emitted` keep them alive
         if key not in self._shared_tables:
             self._shared_tables[key] = _read_table(name, objects, self.reader, self._groups)
         return self._shared_tables[key]
+
+    def _get_complete_table(self, name: str) -> Table:
+        if name not in self._complete_tables:
+            emitted = chain.from_iterable(map(self._emit_missing_routes, self._childless_ingresses))
+            objects = (*self._indexes[name].objects, *{id(obj): obj for obj in emitted}.values())
+            self._complete_tables[name] = _read_table(name, objects, self.reader, self._groups)
+        return self._complete_tables[name]
 
 
 def read_all(reader: Reader) -> tuple[Table, ...]:

@@ -10,9 +10,10 @@ from functools import lru_cache
 from itertools import combinations, islice
 from typing import Literal, NamedTuple
 
-from ingressctl.api.formats import re2
+from ingressctl.api.formats import re2, regex_samples
 from ingressctl.api.records import replace
 from ingressctl.core.model import HeaderMatch, Match, PathMatch
+from ingressctl.core.rule_index import RuleIndex
 from ingressctl.core.table import (
     MODEL_HEADER,
     Request,
@@ -22,8 +23,6 @@ from ingressctl.core.table import (
     mismatch,
 )
 from ingressctl.plan.describe.route_rows import HOST_HEADERS, MATCH_ALL_REGEXES, is_knative_probe
-from ingressctl.plan.traffic import regex_samples
-from ingressctl.plan.traffic.path_index import PathIndex
 
 MAX_COMBINATIONS = 200
 """The limit per path or match for requests that satisfy several rules at once."""
@@ -87,7 +86,7 @@ def list_probes(
     Each of `model_paths` names a model. No client adds a header that names another one, so they are
     not combined with the conditions of rules for any path.
     """
-    kept = tuple(_omit_host(item) for item in matches if not is_knative_probe(item))
+    kept = tuple({_omit_host(item): None for item in matches if not is_knative_probe(item)})
     return _list_probes(kept, model_paths)
 
 
@@ -102,7 +101,7 @@ def _omit_host(item: TableMatch) -> TableMatch:
 def _list_probes(
     matches: tuple[TableMatch, ...], model_paths: frozenset[PathMatch]
 ) -> tuple[Request, ...]:
-    index = PathIndex((match,) for match in matches)
+    index = RuleIndex((match,) for match in matches)
     # Paths that satisfy the same matches are routed alike.
     paths_by_fit: dict[tuple[int, ...], list[str]] = {}
     for path in _collect_paths(matches, index):
@@ -128,7 +127,7 @@ def _collect_named_paths(matches: tuple[TableMatch, ...]) -> frozenset[str]:
     return frozenset(("/", *(path for match in matches for path in _list_named_paths(match))))
 
 
-def _collect_paths(matches: tuple[TableMatch, ...], index: PathIndex) -> list[str]:
+def _collect_paths(matches: tuple[TableMatch, ...], index: RuleIndex) -> list[str]:
     """Return paths for each match, one for none of them, and those that two may share."""
     own = [path for match in matches for path in _list_paths(match)]
     paths = ["/", *own, f"/{OTHER}"] if own else ["/"]
@@ -138,10 +137,10 @@ def _collect_paths(matches: tuple[TableMatch, ...], index: PathIndex) -> list[st
 
 
 def _find_fitting(
-    path: str, matches: tuple[TableMatch, ...], index: PathIndex, model_paths: frozenset[PathMatch]
+    path: str, matches: tuple[TableMatch, ...], index: RuleIndex, model_paths: frozenset[PathMatch]
 ) -> tuple[int, ...]:
     """Return the positions of the matches whose conditions a request for the path is given."""
-    near = index.find(path)
+    near = index.find_by_path(path)
     for_any_path = [position for position in near if not matches[position].match.path]
     for_this_path = [
         position
@@ -190,14 +189,14 @@ def _list_named_paths(match: TableMatch) -> tuple[str, ...]:
 
 
 def _iter_overlaps(
-    match: TableMatch, matches: tuple[TableMatch, ...], index: PathIndex
+    match: TableMatch, matches: tuple[TableMatch, ...], index: RuleIndex
 ) -> Iterator[str]:
     """Yield paths that start like the match and end like another regex: ``/a/x:explain``."""
     path = match.match.path
     if path is None or path.kind == "exact":
         return
     for head in _list_paths(match)[: regex_samples.MAX_SAMPLES]:
-        for position in index.find(head):
+        for position in index.find_by_path(head):
             other = matches[position].match.path
             if other and other.kind == "regex" and other != path:
                 start = len(regex_samples.get_literal_prefix(other.value))

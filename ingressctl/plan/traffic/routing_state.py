@@ -25,11 +25,8 @@ from ingressctl.plan.manifests import ownership
 from ingressctl.plan.routing import gateway_topology, security_policies
 from ingressctl.plan.traffic.backend_changes import BackendChanges
 from ingressctl.plan.traffic.model import Destination, Shares
-from ingressctl.plan.traffic.path_index import PathIndex
 from ingressctl.providers.gateway_api.envoy_gateway import policies
 from ingressctl.providers.ingress import read as ingresses
-
-_MIN_INDEXED_RULES = 16
 
 
 @dataclass(slots=True)
@@ -79,7 +76,6 @@ class RoutingState:
         self.hosts: dict[str, list[VirtualHost]] = {}
         self._active = [table for table in self.tables if table.hosts]
         self._undecided = list(filter(_has_undecided_rules, self._active))
-        self._indexes: dict[int, PathIndex] = {}
         self._operations: dict[str, list[tuple[str, str]]] = {}
         self._owners: dict[Ref, Ref] = {}
         self._walker = Walker(self.topology, lambda _: self._active, evaluate=self._evaluate)
@@ -91,8 +87,10 @@ class RoutingState:
         self.possible_outages: dict[tuple[Ref, str], Outage] = {}
         """The possible outages that resolved requests have met, by Service and reason."""
         self._next_hosts: dict[object, list[str]] = {}
+        self._table_of: dict[int, Table] = {}
         for table in self._active:
             for virtual_host in table.hosts:
+                self._table_of[id(virtual_host)] = table
                 for host in virtual_host.hosts:
                     self.hosts.setdefault(host.lower() or "*", []).append(virtual_host)
         self._has_wildcards = any(host.startswith("*") for host in self.hosts)
@@ -147,7 +145,7 @@ class RoutingState:
         found, pending, seen = [], [host], {host}
         while pending:
             current = pending.pop()
-            for item in self.find_virtual_hosts(current):
+            for item in self._iter_selectable(current):
                 found.append(item)
                 names = {
                     name for rule in item.rules for name in self.list_next_hosts(rule, current)
@@ -155,6 +153,19 @@ class RoutingState:
                 pending += sorted(names - seen)
                 seen |= names
         return found
+
+    def _iter_selectable(self, host: str) -> Iterator[VirtualHost]:
+        """Yield a host's virtual hosts, without the wildcards that a more specific one hides."""
+        taken: set[object] = set()
+        for pattern in dict.fromkeys(evaluator.patterns(host)) if self._has_wildcards else (host,):
+            listeners = []
+            for item in self.hosts.get(pattern, ()):
+                listener = (id(self._table_of[id(item)]), item.entries, item.ports, item.scheme)
+                if listener not in taken:
+                    yield item
+                if pattern == host or not item.one_label:
+                    listeners.append(listener)
+            taken.update(listeners)
 
     def walk(self, request: Request, provider: str = "") -> Step:
         """Follow a request from its gateway, as if it had valid credentials.
@@ -250,17 +261,9 @@ class RoutingState:
         return None
 
     def _evaluate(self, table: Table, request: Request) -> Hop | NoRoute:
-        if hop := table.find_hop(request, self._narrow):
+        if hop := table.find_hop(request):
             return hop
         return NoRoute(request.entry, 404, (), next(table.candidates(request), ("",))[0])
-
-    def _narrow(self, host: VirtualHost, request: Request) -> Iterable[TableRule]:
-        """Return a host's rules without those that cannot match the path."""
-        if len(host.rules) < _MIN_INDEXED_RULES:
-            return host.rules
-        if id(host) not in self._indexes:
-            self._indexes[id(host)] = PathIndex(rule.matches for rule in host.rules)
-        return (host.rules[index] for index in self._indexes[id(host)].find_for(request))
 
     def _sum_up(
         self, step: Step, hop: Hop, share: float, trace: _Trace, *, is_first: bool = False

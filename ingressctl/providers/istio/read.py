@@ -25,6 +25,7 @@ from ingressctl.core.snapshot import Reader
 from ingressctl.core.table import RejectedRoute, Table, TableMatch, TableRule, VirtualHost, patterns
 from ingressctl.finding_codes import codes
 from ingressctl.providers.istio import gateways, routes, workloads
+from ingressctl.providers.istio.authorities import RulesByAuthority
 from ingressctl.providers.istio.gateways import MESH, GatewayServer
 from ingressctl.providers.istio.knative import aliases
 from ingressctl.providers.istio.workloads import Workload
@@ -111,8 +112,9 @@ def _add_mesh(members: list[Raw], builder: _TableBuilder) -> None:
     for obj in members:
         ref = ref_of(obj)
         rules = _resolve_rules(builder.parsed[ref], MESH, 0)
+        by_authority = RulesByAuthority(rules)
         for host in builder.hosts[ref] if rules else ():
-            _bind_mesh(ref, host, rules, builder)
+            _bind_mesh(ref, host, by_authority, builder)
 
 
 def _add_gateway(entry: str, members: list[Raw], builder: _TableBuilder) -> None:
@@ -213,7 +215,8 @@ def _bind(
         if not proxy.namespaces:
             rules = _guess_export(obj, entry, rules, builder)
         narrowed = (host for name in names for host in server.intersect(name, ref.namespace))
-        yield from ((host, rules) for host in dict.fromkeys(narrowed))
+        by_authority = RulesByAuthority(rules)
+        yield from ((host, by_authority.select(host)) for host in dict.fromkeys(narrowed))
 
 
 def _guess_export(
@@ -247,13 +250,13 @@ def _is_superseded(port: GatewayPort, host: str, builder: _TableBuilder) -> bool
     return any(other != host and (port, other) in builder.rules for other in patterns(host))
 
 
-def _bind_mesh(ref: Ref, host: str, rules: list[TableRule], builder: _TableBuilder) -> None:
+def _bind_mesh(ref: Ref, host: str, rules: RulesByAuthority, builder: _TableBuilder) -> None:
     """Bind a host and its short forms in the mesh, where the oldest object wins."""
     names = naming.with_short_forms(host, builder.reader.settings.cluster_domain)
     for name in names:
         holder = builder.holders.setdefault(name, ref)
         if holder == ref:  # assign, since the object may also list the short forms
-            builder.rules[MESH_PORT, name] = list(rules)
+            builder.rules[MESH_PORT, name] = list(rules.select(name))
         else:
             reason = f"an older VirtualService already defines {name}; sidecars do not merge them"
             builder.refusals.append(RejectedRoute(ref, MESH, (name,), reason))

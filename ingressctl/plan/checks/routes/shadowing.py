@@ -7,6 +7,7 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Iterable, Iterator
+from itertools import islice
 from typing import NamedTuple
 
 from ingressctl.api.kserve import llm_services
@@ -22,6 +23,9 @@ from ingressctl.finding_codes import codes
 from ingressctl.plan.checks import match_order, rule_coverage
 from ingressctl.providers.ingress import read as ingresses
 from ingressctl.providers.istio.gateways import MESH, qualify_name
+
+_MAX_HIDDEN_ROUTES = 10
+"""The wildcard routes that are reported for one host. The newest are chosen."""
 
 _SAME_MATCH = (
     "change the host or match of {loser}; deleting {winner} instead would move its requests"
@@ -61,15 +65,20 @@ def check(context: CheckContext) -> Iterator[Finding]:
 def _check_hidden_wildcards(hosts: list[VirtualHost], context: CheckContext) -> Iterator[Finding]:
     """Report hosts with only path rules, whose other paths no longer reach a wildcard."""
     index = {(host.entries, host.ports, host.hosts[0]): host for host in hosts}
+    wildcards = {
+        key: list(dict.fromkeys(rule.source for rule in host.rules if not rule.matches[0].never))
+        for key, host in index.items()
+        if key[2].startswith("*")
+    }
     for (entries, ports, name), host in index.items():
         sources = {rule.source for rule in host.rules}
-        hidden = dict.fromkeys(
-            (pattern, rule.source)
-            for pattern in patterns(name)
-            if (wildcard := index.get((entries, ports, pattern)))
-            for rule in wildcard.rules
-            if rule.source not in sources and not rule.matches[0].never
+        others = (
+            (pattern, source)
+            for pattern in dict.fromkeys(patterns(name))
+            for source in reversed(wildcards.get((entries, ports, pattern), ()))
+            if source not in sources
         )
+        hidden = list(islice(others, _MAX_HIDDEN_ROUTES))
         matches = list(rule_coverage.list_applicable(host)) if hidden else []
         if any(rule_coverage.is_unconditional(match) for _, match in matches):
             continue

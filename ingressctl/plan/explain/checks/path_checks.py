@@ -37,10 +37,7 @@ def check_match(table: Table, entry: str, result: Hop | NoRoute) -> Iterator[Fin
     """Yield the table's findings about this gateway and the routes that were evaluated."""
     evaluated = {loss.source for loss in result.losers}
     evaluated |= {result.rule.source} if isinstance(result, Hop) else set()
-    for finding in table.findings:
-        subject = finding.refs[0]
-        if subject in evaluated or f"{subject.namespace}/{subject.name}" == entry:
-            yield finding
+    yield from table.list_findings(evaluated, entry)
     for loss in result.losers:
         if loss.broken:
             yield Finding.of(codes.INVALID_REGEX, loss.source, path=loss.rule, text=loss.reason)

@@ -61,6 +61,7 @@ class UrlChecker:
         self._context = context
         self._snapshot = context.snapshot
         self._failures = FailureFinder(tracer, context)
+        self._subjects: dict[int, set[Ref] | None] = {}
         self.written = WrittenRoutes(tracer, context, self._find_root_model)
 
     def check(self, url: TracedUrl) -> Iterator[Finding]:
@@ -163,15 +164,22 @@ class UrlChecker:
 
         A wildcard host that serves only other applications or models is unrelated to its URL.
         """
+        if id(host) not in self._subjects:  # the tracer's tables keep the host alive
+            self._subjects[id(host)] = self._collect_subjects(host)
+        subjects = self._subjects[id(host)]
+        return subjects is None or subject in subjects
+
+    def _collect_subjects(self, host: VirtualHost) -> set[Ref] | None:
+        """Return the owners of a host's routes and backends, or None if it leads to a gateway."""
         targets = {split.target for rule in host.rules for split, _ in rule.shares()}
         if any(map(self._tracer.topology.find_gateway, targets)):
-            return True
+            return None
         routes = map(self._snapshot.get, {rule.source for rule in host.rules})
         models = map(self._find_backend_model, targets)
         owners = (
             owner_chain.find_root(obj, self._snapshot) for obj in chain(routes, models) if obj
         )
-        return any(ref_of(owner) == subject for owner in owners)
+        return set(map(ref_of, owners))
 
     def _should_be_serving(self, subject: Ref) -> bool:
         """Return False for a stopped, unready or invalid object, which other checks report."""

@@ -14,6 +14,7 @@ from ingressctl.api.refs import Raw, Ref, controller_ref
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.settings import Settings
 from ingressctl.core.source.checks import CheckContext
+from ingressctl.core.table import Table
 from ingressctl.finding_codes import codes
 from ingressctl.plan.checks import runner
 from ingressctl.plan.explain import symptoms
@@ -118,7 +119,7 @@ def find_failures(
     # Build the route tables only now, since they are the expensive part.
     proxy_tables = proxy_routes.build_tables(simulation, settings, reader.providers)
     tables = HostTables(reader, proxy_tables, sources if only is not None else None)
-    tracer = Tracer(tables, now, has_credentials=True)
+    tracer = Tracer(tables, now, has_credentials=True, evaluate=Table.match_briefly)
     found += (finding for finding in tables.knative.iter_findings() if is_in_scope(finding.refs[0]))
 
     # Trace the paths to restricted services, the steps of the graphs, and then the URLs.

@@ -392,6 +392,25 @@ BENCHMARKS = (
         runs=1,
     ),
     Benchmark(
+        "growth",
+        ("-m", "benchmarks.growth"),
+        (
+            *(
+                (shape, f"{label}: CPU per item, at ten times the size", "", "<= 1.6")
+                for shape, label in (
+                    ("paths", "paths of one host"),
+                    ("headers", "header matches of one path"),
+                    ("wildcards", "wildcard routes and hosts"),
+                    ("models", "models on one host"),
+                    ("tags", "tags of one service"),
+                    ("lines", "lines of a diff"),
+                )
+            ),
+            ("environments", "check -R: one of eight environments edited / all", "", "<= 0.6"),
+        ),
+        runs=1,
+    ),
+    Benchmark(
         "envoy",
         ("-m", "benchmarks.envoy_change"),
         (

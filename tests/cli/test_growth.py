@@ -2,13 +2,14 @@
 
 import cProfile
 import json
+import re
 from collections import Counter
 from pathlib import Path
 
 import pytest
 
 import ingressctl
-from tests import builders, tiers
+from tests import builders, large_inputs, tiers
 from tests.cli import cli_runner
 
 SIZE = 12
@@ -73,3 +74,29 @@ def test_no_function_of_preview_is_called_once_per_pair_of_objects(mode, build_o
     small, large = count(SIZE), count(2 * SIZE)
     assert small
     assert not [code for code in large if large[code] > 3 * small[code] + 4 * SIZE]
+
+
+def count_all_calls(arguments):
+    with cProfile.Profile() as profile:
+        result = cli_runner.run(*arguments)
+    assert result.code in (0, 1), result.err
+    return sum(entry.callcount for entry in profile.getstats())
+
+
+@pytest.mark.parametrize("shape", tiers.sample(list(large_inputs.SHAPES)))
+def test_a_shared_host_or_a_long_diff_costs_no_more_per_item_when_it_grows(tmp_path, shape):
+    size = 200 if shape == "lines" else 30
+    count_all_calls(large_inputs.write_change(tmp_path, shape, 2))  # imports the modules
+    idle, small, large = (
+        count_all_calls(large_inputs.write_change(tmp_path, shape, item))
+        for item in (1, size, 4 * size)
+    )
+    assert large - idle < 4.5 * (small - idle)
+
+
+def test_an_unchanged_environment_is_not_simulated(tmp_path):
+    arguments = large_inputs.write_environments(tmp_path, count=3, edited=1, models=1)
+    output = cli_runner.run(*arguments).out
+    assert re.findall(r"(e\d)\n.*unchanged, so it was not simulated", output) == ["e1", "e2"]
+    assert "in 3 environments" in output
+    assert "not simulated" not in cli_runner.run(*arguments, "--show-all").out

@@ -136,6 +136,7 @@ def _check_each(
     objects. `flags.standing` has the suppressions of the project file.
     """
     diagnostics.parse_ignores(flags.exit)  # report a mistake even if no environment is checked
+    unchanged: list[str] = []
     contexts = command_context.build_each(
         flags.input,
         flags.reconcile,
@@ -147,6 +148,7 @@ def _check_each(
         whole=True,
         reconciles_base=True,
         may_skip=may_skip,
+        on_unchanged=unchanged.append if may_skip else None,
     )
     for loaded in contexts:
         require_permission(loaded)
@@ -159,6 +161,8 @@ def _check_each(
         has_token = found and results.offers_token(found, flags)
         facts = list(acceptance.describe_change(context, found)) if has_token else []
         yield Report(context.environment, comparison, _should_compare(context)), facts
+    for name in unchanged:
+        yield Report(name, Comparison((), (), ()), has_baseline=True, is_simulated=False), []
 
 
 def _check_change(

@@ -180,6 +180,7 @@ def build_each(
     project: Project,
     use_all: bool = True,
     may_skip: bool = False,
+    on_unchanged: Callable[[str], None] | None = None,
     compares: bool = True,
     command: str = "",
 ) -> Generator[CommandContext, None, None]:
@@ -187,7 +188,8 @@ def build_each(
 
     With `may_skip`, yield none if the change from a commit cannot affect routing. The set-up
     line of a context is printed when the caller has finished with it, so that it can add to it.
-    `compares` means that the command reports the change, and not only the state after it.
+    `compares` means that the command reports the change, and not only the state after it. If
+    there are several environments, `on_unchanged` is called for those that need no context.
     """
     from_flags = controller_setup.read_flags(reconcile_flags, provider_flags)
     from_flags = replace(from_flags, source=command or from_flags.source)
@@ -211,6 +213,8 @@ def build_each(
     )
     if names[1:]:
         printer.skip_repeated_notices()
+    has_several = len(names) > 1
+    names = files.skip_unchanged(names, None if reconcile_flags.set else on_unchanged)
 
     def finish(loader: _Loader, flags: Layer) -> CommandContext:
         loader.resolve_setup(flags, from_project)
@@ -233,7 +237,7 @@ def build_each(
                 unresolved = copy.copy(part)
                 context = finish(part, from_flags)
                 label = part.release.name if part.release else name
-                is_one_of_several = len(names) * len(parts) > 1
+                is_one_of_several = has_several or len(parts) > 1
                 context = replace(
                     context,
                     environment=label if is_one_of_several else "",

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import os.path
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 
 from ingressctl.api import limits
 from ingressctl.api.records import Record, replace
@@ -77,6 +77,43 @@ class InputFiles(Record):
             return replace(narrowed, unrendered=list(filter(is_member, loaded.unrendered)))
 
         return replace(self, current=narrow(self.current), base=self.base and narrow(self.base))
+
+    def skip_unchanged(
+        self, names: tuple[str, ...], report: Callable[[str], None] | None
+    ) -> tuple[str, ...]:
+        """Return the environments that differ from the baseline, and `report` the others.
+
+        One always stays, because it also reports the files that belong to no environment.
+        """
+        if report is None or len(names) == 1:
+            return names
+        changed = tuple(name for name in names if not self._is_unchanged(name)) or names[:1]
+        for name in names:
+            if name not in changed:
+                report(name)
+        return changed
+
+    def _is_unchanged(self, name: str) -> bool:
+        """Return whether an environment is known to be the same as in the baseline."""
+        files = self.select(name, with_notices=False)
+        if files.base is None or files.base.problems or files.current.problems:
+            return False
+        if any(item.undefined for item in files.current.documents):
+            return False
+        return _list_contents(files.base) == _list_contents(files.current)
+
+
+def _list_contents(loaded: LoadedManifests) -> list[object]:
+    """Return all that is checked of an environment, without the files and lines it comes from."""
+    documents = (*loaded.documents, *loaded.shadowed)
+    unrendered = (*loaded.unrendered, *loaded.installers)
+    return [
+        *((item.obj, item.cluster, item.is_undeployed, item.undefined) for item in documents),
+        *(
+            (item.form, item.name, item.source, item.reason, item.get_contents())
+            for item in unrendered
+        ),
+    ]
 
 
 def read(

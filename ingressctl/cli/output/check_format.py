@@ -38,6 +38,7 @@ class Report(Record):
     comparison: Comparison
     has_baseline: bool
     accepted: tuple[Finding, ...] = ()
+    is_simulated: bool = True
 
     def group(self) -> dict[str, tuple[Finding, ...]]:
         """Return the findings by the name of their group."""
@@ -66,6 +67,9 @@ def format_report(report: Report, paint: console.Colorizer, *, lists_old: bool) 
     """Yield the findings of one environment, and then their counts."""
     if report.environment:
         yield f"Environment {report.environment}"
+    if not report.is_simulated:
+        yield "0 introduced; the environment is unchanged, so it was not simulated"
+        return
     groups = report.group()
     for name, found in groups.items():
         if name == "findings":

@@ -192,6 +192,10 @@ class Printer:
         value = objects[0] if len(objects) == 1 else wrap_in_list(objects)
         if output_format == "json":
             self.print_json(value)
+        elif len(objects) > 1:  # one at a time, because the lines of all take much memory
+            self.print_raw("apiVersion: v1\nkind: List\nitems:\n")
+            for obj in objects:
+                self.print_raw(terminal_text.escape_serialized(yaml_writer.dump([obj])))
         else:
             self.print_raw(terminal_text.escape_serialized(yaml_writer.dump(value)))
 

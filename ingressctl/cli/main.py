@@ -238,16 +238,32 @@ def _run(arguments: Sequence[str] | None) -> None:
         except CommandError as exc:
             sys.exit(f"error: {exc}")
     try:
-        app(words, prog_name=_get_program_name())
+        _invoke(words)
     except KeyboardInterrupt:
         sys.exit(130)
     except BrokenPipeError:
-        os.dup2(os.open(os.devnull, os.O_WRONLY), sys.stdout.fileno())
+        for stream in (sys.stdout, sys.stderr):  # Python flushes both when it exits
+            os.dup2(os.open(os.devnull, os.O_WRONLY), stream.fileno())
         sys.exit(141)
     except OSError as error:  # for example, stdout is on a full disk
         sys.exit(_report_os_error(error, debug="--debug" in words))
     except Exception as error:  # print a message instead of a traceback
         sys.exit(_report_internal_error(error, debug="--debug" in words))
+
+
+def _invoke(words: list[str]) -> None:
+    """Run a command. A signal unwinds it, so that it removes its files and ends its programs."""
+    is_server = bool(words) and words[0] in SERVER_COMMANDS  # a server handles signals itself
+    signals = () if is_server else process_setup.TERMINATION_SIGNALS
+    try:
+        with process_setup.handle_signals(signals, lambda number: sys.exit(128 + number)):
+            app(words, prog_name=_get_program_name())
+    except SystemExit as exit_request:
+        # typer exits with 1 for a closed pipe, which would mean that there are findings.
+        if isinstance(exit_request.__context__, BrokenPipeError):
+            raise exit_request.__context__ from None
+        sys.stdout.flush()
+        raise
 
 
 def build_tree() -> Any:

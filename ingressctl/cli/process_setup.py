@@ -6,11 +6,16 @@ import contextlib
 import os
 import signal
 import sys
+import threading
+from collections.abc import Callable, Iterable, Iterator
 
 MAX_OPEN_FILES = 1 << 20
 """Linux's default ceiling. Some runtimes allow a billion, which slows down child processes."""
 
 _MACOS_OPEN_FILES = 10_240
+
+TERMINATION_SIGNALS = [item for item in signal.Signals if item.name in ("SIGTERM", "SIGHUP")]
+"""The signals with which a CI runner or a closed terminal ends a command."""
 
 
 def prepare() -> None:
@@ -19,6 +24,17 @@ def prepare() -> None:
     _reopen_closed_streams()
     _drop_service_links()
     _raise_open_file_limit()
+
+
+@contextlib.contextmanager
+def handle_signals(numbers: Iterable[int], handle: Callable[[int], object]) -> Iterator[None]:
+    """Call `handle` for these signals during the block, unless they are ignored, as by nohup."""
+    with contextlib.ExitStack() as stack:
+        for number in numbers if threading.current_thread() is threading.main_thread() else ():
+            if signal.getsignal(number) is not signal.SIG_IGN:
+                previous = signal.signal(number, lambda received, _frame: handle(received))
+                stack.callback(signal.signal, number, previous)
+        yield
 
 
 def _exit_on_sigterm() -> None:

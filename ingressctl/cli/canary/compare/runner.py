@@ -4,8 +4,10 @@ from __future__ import annotations
 
 import asyncio
 import gc
+import signal
 import tempfile
 from collections.abc import Callable, Sequence
+from contextlib import AbstractContextManager, suppress
 from typing import NamedTuple
 
 from ingressctl.api.comparison.criteria import Criteria
@@ -13,7 +15,7 @@ from ingressctl.api.comparison.listing import Listing, list_secrets
 from ingressctl.api.comparison.requests import describe_skipped
 from ingressctl.api.comparison.tally import Tally
 from ingressctl.api.comparison.verdict import Result
-from ingressctl.cli import exit_status, options
+from ingressctl.cli import exit_status, options, process_setup
 from ingressctl.cli.canary.compare import advice, endpoints, old_pods, report, sides
 from ingressctl.cli.canary.compare.difference_log import DifferenceLog
 from ingressctl.cli.canary.compare.flags import CompareFlags
@@ -109,13 +111,15 @@ def _compare(
     if on_cluster and result.verdict.result is Result.PASSED:
         _require_unchanged(selection, sides.get_fingerprint(state, pair))
     problem = advice.explain_setup(result, state, addresses[0], next(iter(job.requests)))
-    if not problem or any(side.has_responded for side in result.tally.sides):
-        report.print_report(result, output_format, printer)
-    for warning in advice.list_warnings(result, flags):
-        printer.warn(f"{printer.paint_stderr('yellow', 'warning:')} {warning}")
-    if flags.save_differing and not problem:
-        count = job.log.save_requests(flags.save_differing)
-        printer.info(f"saved {pluralize(count, 'request')} to {flags.save_differing}")
+    try:
+        if not problem or any(side.has_responded for side in result.tally.sides):
+            report.print_report(result, output_format, printer)
+        for warning in advice.list_warnings(result, flags):
+            printer.warn(f"{printer.paint_stderr('yellow', 'warning:')} {warning}")
+    finally:  # also if the reader of the report has left
+        if flags.save_differing and not problem:
+            count = job.log.save_requests(flags.save_differing)
+            printer.info(f"saved {pluralize(count, 'request')} to {flags.save_differing}")
     if problem:
         raise CommandError([problem])
     if result.tally.interruption:
@@ -138,14 +142,27 @@ async def _replay(
         replay = Replay(identities.send, job.criteria, job.bounds, worker, job.log)
         progress = asyncio.create_task(_report_progress(replay.tally, printer))
         try:
-            verdict = await replay.run(job.requests, job.requests.count)
+            with _stop_on_signals(replay):
+                verdict = await replay.run(job.requests, job.requests.count)
         finally:
             progress.cancel()
     if replay.pacer.waits:
         repeated = pluralize(replay.pacer.waits, "request")
-        printer.info(f"notice: repeated {repeated} after a wait; --rate stays below a rate limit")
+        with suppress(BrokenPipeError):  # the results have yet to be saved
+            printer.info(
+                f"notice: repeated {repeated} after a wait; --rate stays below a rate limit"
+            )
     observed = identities.list_observed()
     return Report(state.ref, observed, job.criteria, replay.tally, verdict, job.log)
+
+
+def _stop_on_signals(replay: Replay) -> AbstractContextManager[None]:
+    loop = asyncio.get_running_loop()
+
+    def stop(number: int) -> None:
+        loop.call_soon_threadsafe(replay.stop, f"it received {signal.Signals(number).name}")
+
+    return process_setup.handle_signals((signal.SIGINT, *process_setup.TERMINATION_SIGNALS), stop)
 
 
 async def _report_progress(tally: Tally, printer: Printer) -> None:

@@ -16,6 +16,7 @@ from ingressctl.api.records import replace
 from ingressctl.api.refs import Ref, kind_of, ref_of
 from ingressctl.cli.exit_status import CommandError
 from ingressctl.cli.inputs.loaded_manifests import LoadedManifests
+from ingressctl.cli.inputs.repository import programs
 from ingressctl.cli.inputs.repository.rendering import Renderer
 from ingressctl.cli.output import progress
 from ingressctl.core.deferred import DeferredModule
@@ -98,8 +99,12 @@ class Deployments:
             return
         from concurrent.futures import ThreadPoolExecutor
 
-        with ThreadPoolExecutor(min(os.cpu_count() or 1, MAX_PROCESSES)) as pool:
+        pool = ThreadPoolExecutor(min(os.cpu_count() or 1, MAX_PROCESSES))
+        try:
             list(progress.track("Building", pool.map(self.render, pending), len(pending)))
+        finally:
+            with programs.cancel():  # builds remain only after an error or a signal
+                pool.shutdown(cancel_futures=True)
 
     def resolve(self, units: Sequence[Unit]) -> dict[Unit, Unit]:
         """Replace the units that a deployer covers. Map each result to the unit it stems from."""

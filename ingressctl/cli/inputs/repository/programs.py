@@ -6,7 +6,10 @@ import os
 import signal
 import subprocess
 import tempfile
-from collections.abc import Iterable, Sequence
+import threading
+import time
+from collections.abc import Iterable, Iterator, Sequence
+from contextlib import contextmanager, suppress
 from pathlib import Path
 from typing import NamedTuple
 
@@ -15,6 +18,8 @@ MAX_MEMORY = 2 << 30
 """Limits in bytes. Some systems do not enforce the second."""
 
 _MAX_ERROR = 4096
+_POLL_SECONDS = 0.1
+_CANCELLED = threading.Event()
 _CLUSTER_VARIABLES = ("HELM_KUBE", "HELM_NAMESPACE", "KUBERNETES_")
 # Shells count the blocks of `ulimit -f` as 512 or 1,024 bytes, so `run` checks the size again.
 _WITH_LIMITS = (
@@ -52,9 +57,7 @@ def run(command: Sequence[str], *, seconds: float, directory: str | None = None)
             start_new_session=True,
         )
         try:
-            process.wait(seconds)
-        except subprocess.TimeoutExpired:
-            raise LimitError(f"took more than {seconds:g} s") from None
+            _wait(process, seconds)
         finally:
             if process.returncode is None:  # also end the programs that it has started
                 os.killpg(process.pid, signal.SIGKILL)
@@ -65,6 +68,27 @@ def run(command: Sequence[str], *, seconds: float, directory: str | None = None)
         errors.seek(0)
         text = errors.read(_MAX_ERROR).decode(errors="replace").strip()
         return Result(process.returncode != 0, output.read(), text)
+
+
+def _wait(process: subprocess.Popen[bytes], seconds: float) -> None:
+    deadline = time.monotonic() + seconds
+    while process.returncode is None:
+        if _CANCELLED.is_set():
+            raise LimitError("was cancelled")
+        if time.monotonic() >= deadline:
+            raise LimitError(f"took more than {seconds:g} s")
+        with suppress(subprocess.TimeoutExpired):
+            process.wait(_POLL_SECONDS)
+
+
+@contextmanager
+def cancel() -> Iterator[None]:
+    """End the programs that other threads run during the block. No signal reaches those threads."""
+    _CANCELLED.set()
+    try:
+        yield
+    finally:
+        _CANCELLED.clear()
 
 
 def write_files(directory: str, files: Iterable[tuple[str, bytes]]) -> None:

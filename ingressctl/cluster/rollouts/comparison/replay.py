@@ -81,6 +81,8 @@ class Replay:
         self._worker, self._listener = worker, listener
         self.pacer = Pacer(send, bounds.rate, bounds.seconds)
         self.tally = Tally()
+        self._deadline: asyncio.Timeout | None = None
+        self._stop_reason = f"the timeout of {bounds.seconds:g}s has passed"
         self._unanswered = 0
         self._noise_sample: list[Request] = []
 
@@ -89,17 +91,25 @@ class Replay:
         tally = self.tally
         tally.requests = count
         try:
-            async with asyncio.timeout(self._bounds.seconds):
+            async with asyncio.timeout(self._bounds.seconds) as self._deadline:
                 tally.interruption = await self._compare_all(iter(requests))
                 if not tally.interruption:
                     await self._measure_noise()
         except TimeoutError:
             if tally.compared < count:
-                tally.interruption = f"the timeout of {self._bounds.seconds:g}s has passed"
+                tally.interruption = self._stop_reason
         except WorkerError as error:
             if tally.compared < count:
                 tally.interruption = str(error)
+        finally:
+            self._deadline = None
         return verdict.decide(tally, self._criteria)
+
+    def stop(self, reason: str) -> None:
+        """End a running comparison as its timeout would, so that `run` returns what it has."""
+        if self._deadline and not self._deadline.expired():
+            self._stop_reason = reason
+            self._deadline.reschedule(0)
 
     async def _compare_all(self, requests: Iterator[Request]) -> str:
         """Return why the run stopped early, or "". A warm-up that succeeds is not counted."""

@@ -27,6 +27,7 @@ from ingressctl.core.model import (
 )
 from ingressctl.core.provider import Capability, Provider
 from ingressctl.core.results.outcome import Finding
+from ingressctl.core.routing import alias_service
 from ingressctl.core.values import Value
 
 _DEFAULT_HEADERS = frozenset({"KServe-Isvc-Name", "KServe-Isvc-Namespace"})
@@ -50,6 +51,8 @@ class Limits(Value, frozen=True):
     backends: int = 0
     mesh_ports: bool = False
     """Whether a route can attach to a Service port, even without the "mesh" capability."""
+    local_aliases: bool = False
+    """Whether the route of an alias can attach to a local gateway, even without "local-entry"."""
     remedy: str | None = None
     """The remedy for a feature that the provider lacks. By default, the providers that have it."""
 
@@ -108,6 +111,8 @@ def lower(
 
 
 def _lower_route(route: Route, limits: Limits) -> tuple[Route, _Losses]:
+    if limits.local_aliases and alias_service.is_dedicated(route):
+        limits = replace(limits, capabilities=limits.capabilities | {"local-entry"})
     lost: _Losses = {}
     groups = [
         kept

@@ -14,6 +14,7 @@ time, which the client measures, so the clock of the controller's own node does 
 | No gateway forwards to the second hop | The last write of a route | `LINGER_SECONDS` |
 | Envoy Gateway enforces a SecurityPolicy | The creation of its first route | `DRAIN_SECONDS` |
 | DNS caches drop a previous ingress class | The KIngress's Ready condition | `DNS_SECONDS` |
+| DNS caches drop an alias's previous gateway | The alias's last write | `DNS_SECONDS` |
 | A handover gives up on missing pods | The condition TrafficSettled | `HANDOVER_SECONDS` |
 """
 

@@ -118,7 +118,8 @@ CANARY_BEHIND_TRANSFORMER = define(
     "{remedy}",
 )
 """Cause: The gateway sends requests to the transformer, which calls the stable predictor's Service
-directly. No route splits that call, so the canary gets none of these requests.
+directly, so the canary gets none of them. Either KServe writes the transformer's pods, its own
+arguments name that Service, or no cluster-local gateway can split its calls.
 
 Example: The canary gets nothing through the service's URL.
 
@@ -141,9 +142,9 @@ spec:
         model: {modelFormat: {name: sklearn}, storageUri: gs://models/iris/2}
 ```
 
-Fix: Add the annotation `ingressctl.dev/split-in-cluster: "true"`. With the `istio` and
-`gateway_api` providers, it needs a service mesh; with `envoy`, it does not. Otherwise use Knative
-mode. See docs/guides/canaries.md.
+Fix: Follow the `help` line. It has the command that points the caller at the Service
+`NAME-incluster`, or the reason why the service does not have one. Knative mode splits the calls of
+every caller. See docs/reference/canaries.md.
 """
 
 TAG_ROUTING_IGNORED = define(
@@ -301,10 +302,10 @@ CANARIES_BYPASSED_IN_CLUSTER = define(
     "requests from {caller} go directly to the stable predictor and never reach a canary",
     "{remedy}",
 )
-"""Cause: In Standard mode, the gateway splits the traffic. Callers inside the cluster use the
-stable predictor's Service instead, so they never reach a canary.
+"""Cause: In Standard mode, calls from inside the cluster are split at the cluster-local gateway or
+by a mesh. These callers use the stable predictor's Service instead, so they never reach a canary.
 
-Example: A cluster-local service has only such callers, so its canary gets nothing.
+Example: An Ingress cannot split the calls of a cluster-local service, so its canary gets nothing.
 
 ```yaml
 apiVersion: serving.kserve.io/v1beta1
@@ -324,9 +325,9 @@ spec:
         model: {modelFormat: {name: sklearn}, storageUri: gs://models/iris/2}
 ```
 
-Fix: Add the annotation `ingressctl.dev/split-in-cluster: "true"`. With the `istio` and
-`gateway_api` providers, it needs a service mesh; with `envoy`, it does not. Otherwise use Knative
-mode. See docs/guides/canaries.md.
+Fix: Follow the `help` line. It has the command that points the caller at the Service
+`NAME-incluster`, or the reason why the service does not have one. Knative mode splits the calls of
+every caller. See docs/reference/canaries.md.
 """
 
 IN_CLUSTER_SPLIT_UNAVAILABLE = define(
@@ -363,6 +364,40 @@ spec:
 ingressctl check -f example.yaml --against none --provider ingress
 ```
 
-Fix: Remove the obstacle that the message names. See docs/guides/canaries.md for what each
+Fix: Remove the obstacle that the message names. See docs/reference/canaries.md for what each
 provider needs.
+"""
+
+EXPLAINER_SKIPS_CANARY = define(
+    "IC3232",
+    "info",
+    "explanations come from the stable model",
+    "the explainer calls only the stable predictor, also for predictions that a canary made",
+    "promote the canary to have its predictions explained",
+)
+"""Cause: An explainer calls the predictor many times for one explanation, and a mix of two models'
+answers would explain neither. So its calls are not split.
+
+Example: The canary makes 10% of the predictions, and none of the explanations.
+
+```yaml
+apiVersion: serving.kserve.io/v1beta1
+kind: InferenceService
+metadata:
+  name: iris
+  annotations:
+    serving.kserve.io/deploymentMode: Standard
+spec:
+  predictor:
+    model: {modelFormat: {name: sklearn}, storageUri: gs://models/iris/1}
+  explainer:
+    containers: [{name: kserve-container, image: "registry.example.com/explain:1"}]
+  canary:
+    - trafficPercent: 10
+      predictor:
+        name: blue
+        model: {modelFormat: {name: sklearn}, storageUri: gs://models/iris/2}
+```
+
+Fix: None is needed. Do not judge a canary by the service's explanations.
 """

@@ -91,7 +91,7 @@ def format_providers(providers: Mapping[str, Provider]) -> str:
 def _describe_features(provider: Provider) -> dict[str, str]:
     """Return the features that follow from a provider's traits and its Knative adapter."""
     traits = get_traits(provider)
-    splits = {"mesh": "with a mesh", "gateway": "yes", "": "-"}
+    splits = {"mesh": "with a local gateway or a mesh", "gateway": "yes", "": "-"}
     hop = "with a second hop" if traits.forwards_to_hop else "-"
     return {
         "Knative's routes, including cluster-local ones": "yes" if get_adapter(provider) else "-",

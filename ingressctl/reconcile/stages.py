@@ -137,7 +137,17 @@ def _emit(outcome: Outcome, policy: WritePolicy, reader: Reader) -> ProviderOutp
         return ProviderOutput(owner, outcome.objects or (), outcome.routes)
     if not outcome.routes:
         return empty_output()
-    return reader.providers[outcome.provider].emit(outcome.routes, reads=reader)
+    provider = reader.providers[outcome.provider]
+    if outcome.alias_provider in ("", outcome.provider):
+        return provider.emit(outcome.routes, reads=reader)
+    aliases = tuple(route for route in outcome.routes if route.alias)
+    local = reader.providers[outcome.alias_provider].emit(aliases, reads=reader)
+    others = tuple(route for route in outcome.routes if not route.alias)
+    main = provider.emit(others, reads=reader) if others else ProviderOutput(local.owner)
+    if main.failure:
+        return main
+    objects, findings = (*main.objects, *local.objects), (*main.findings, *local.findings)
+    return replace(main, objects=objects, findings=findings)
 
 
 def _mark_provider_failed(outcome: Outcome, output: ProviderOutput) -> Outcome:

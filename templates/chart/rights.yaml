@@ -493,6 +493,24 @@ roles:
     - apiGroups: [discovery.k8s.io]
       resources: [endpointslices]
       verbs: [get, list, watch]
+  - when: [objects]
+    namespaced: false
+    rules:
+    - apiGroups: ['']
+      resources: [namespaces]
+      verbs: [get, list, watch]
+  - when: [objects]
+    namespaced: true
+    rules:
+    - apiGroups: [networking.k8s.io]
+      resources: [networkpolicies]
+      verbs: [get, list, watch]
+    - apiGroups: [security.istio.io]
+      resources: [authorizationpolicies]
+      verbs: [get, list, watch]
+    - apiGroups: [security.istio.io]
+      resources: [peerauthentications]
+      verbs: [get, list, watch]
   - when: [writes, routes]
     namespaced: true
     rules:
@@ -512,20 +530,38 @@ roles:
     - apiGroups: [gateway.networking.k8s.io]
       resources: [referencegrants]
       verbs: [get, list, watch]
+    - apiGroups: [gateway.networking.k8s.io]
+      resources: [gateways]
+      verbs: [get, list, watch]
     - apiGroups: [gateway.envoyproxy.io]
       resources: [securitypolicies]
       verbs: [get, list, watch]
-  - when: [moves]
+  - when: [objects]
+    namespaced: false
+    rules:
+    - apiGroups: ['']
+      resources: [namespaces]
+      verbs: [get, list, watch]
+  - when: [objects]
     namespaced: true
     rules:
-    - apiGroups: [gateway.networking.k8s.io]
-      resources: [gateways]
+    - apiGroups: [networking.k8s.io]
+      resources: [networkpolicies]
+      verbs: [get, list, watch]
+    - apiGroups: [security.istio.io]
+      resources: [authorizationpolicies]
+      verbs: [get, list, watch]
+    - apiGroups: [security.istio.io]
+      resources: [peerauthentications]
       verbs: [get, list, watch]
   - when: [writes, routes]
     namespaced: true
     rules:
     - apiGroups: [gateway.networking.k8s.io]
       resources: [httproutes]
+      verbs: [create, patch, delete]
+    - apiGroups: ['']
+      resources: [services]
       verbs: [create, patch, delete]
 - name: provider-ingress
   place: everywhere
@@ -561,6 +597,24 @@ roles:
       verbs: [get, list, watch]
     - apiGroups: [networking.istio.io]
       resources: [gateways]
+      verbs: [get, list, watch]
+  - when: [objects]
+    namespaced: false
+    rules:
+    - apiGroups: ['']
+      resources: [namespaces]
+      verbs: [get, list, watch]
+  - when: [objects]
+    namespaced: true
+    rules:
+    - apiGroups: [networking.k8s.io]
+      resources: [networkpolicies]
+      verbs: [get, list, watch]
+    - apiGroups: [security.istio.io]
+      resources: [authorizationpolicies]
+      verbs: [get, list, watch]
+    - apiGroups: [security.istio.io]
+      resources: [peerauthentications]
       verbs: [get, list, watch]
   - when: [writes, routes]
     namespaced: true

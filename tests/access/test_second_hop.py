@@ -61,7 +61,8 @@ def test_a_canary_and_its_tags_change_only_envoy(provider, monkeypatch):
     def build(percent):
         canary = {"trafficPercent": percent, "predictor": {"name": "blue", **builders.POD}}
         tags = {"serving.kserve.io/enable-tag-routing": "true"}
-        return builders.service(annotations=KEYS | tags, canary=[canary])
+        outside = {"ingressctl.dev/split-in-cluster": "false"}
+        return builders.service(annotations=KEYS | tags | outside, canary=[canary])
 
     cluster = Cluster(provider, monkeypatch, secondHop=HOP)
     cluster.apply(build(10))

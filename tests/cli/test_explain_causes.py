@@ -180,7 +180,7 @@ def test_a_tag_of_the_predictor_is_not_one_of_the_transformer(explain_canary, ho
 )
 def test_a_standard_mode_tag_stops_at_the_transformer(explain, provider, is_split, cause):
     isvc = service("Standard", annotations={**TAGS, "ingressctl.dev/split-in-cluster": is_split})
-    isvc["spec"]["transformer"] = SERVER
+    isvc["spec"]["transformer"] = {**SERVER, "labels": {"sidecar.istio.io/inject": is_split}}
     out = explain(STANDARD, [isvc], "--provider", provider, "-H", "Knative-Serving-Tag: blue")
     assert cause in out
     assert "http://blue-churn-predictor-growth.example.com, which bypasses the transformer" in out

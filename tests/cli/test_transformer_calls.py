@@ -17,7 +17,7 @@ SPLITTING = [
     ("Knative", "--setup kserve --kserve-release 0.16"),
     ("Knative", "--setup beside --provider gateway_api"),
     ("Knative", "--setup ingressctl --provider envoy"),
-    ("Standard", "--setup beside --provider istio"),
+    ("Standard", "--setup ingressctl --provider istio"),
     ("Standard", "--setup ingressctl --provider envoy"),
 ]
 
@@ -63,6 +63,21 @@ def find_shift(url, flags):
 def test_preview_and_explain_show_the_split_at_the_services_url(change, mode, setup):
     flags = change(mode, setup)
     assert trace_call(URLS[mode], flags) == find_shift(URLS[mode], flags) == {OLD: 90, NEW: 10}
+
+
+@pytest.mark.parametrize(
+    "fields",
+    [
+        {"args": ["--predictor_host=iris-incluster.lab"]},
+        {"labels": {"sidecar.istio.io/inject": "true"}},
+    ],
+)
+def test_beside_kserve_the_alias_or_a_sidecar_splits_the_calls(change, fields):
+    flags, url = (
+        change("Standard", "--setup beside --provider istio", TAGS, **fields),
+        URLS["Standard"],
+    )
+    assert trace_call(url, flags) == find_shift(url, flags) == {OLD: 90, NEW: 10}
 
 
 @pytest.mark.parametrize(

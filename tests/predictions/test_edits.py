@@ -18,7 +18,7 @@ from ingressctl.plan.simulate import engine, ready_workloads
 from ingressctl.plan.traffic import entry_points
 from ingressctl.reconcile import registry
 from ingressctl.reconcile.admission import admission_review
-from ingressctl.sources.kserve.inferencegraph import service_urls
+from ingressctl.sources.kserve.common import service_urls
 from tests import builders, tiers
 from tests.cli.cli_runner import run
 from tests.cli.traffic_reports import DOMAIN, service

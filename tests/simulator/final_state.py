@@ -18,7 +18,7 @@ def check(cluster, desired, invariants):
     cluster.run(LONGEST_WAIT_SECONDS)
     cluster.settle()
     _check_restart(cluster)
-    _check_requests(desired, invariants)
+    _check_requests(desired, invariants, is_unsplit=cluster.installation.settings.beside_kserve)
     if not cluster.installation.settings.beside_kserve:  # KServe leaves objects behind
         _check_leftovers(cluster, desired)
     _check_preview(cluster)
@@ -37,7 +37,7 @@ def _check_restart(cluster):
         raise ViolationError("at rest", "a restart changes the xDS routes")
 
 
-def _check_requests(desired, invariants):
+def _check_requests(desired, invariants, is_unsplit):
     if desired.is_deleted:
         return
     for failure in filter(None, map(invariants.find_failure, desired.list_calls())):
@@ -48,10 +48,10 @@ def _check_requests(desired, invariants):
     for call in desired.list_own_calls() if desired.is_private else ():
         if invariants.count_shares(call):
             raise ViolationError("final", f"{call} is answered for a private service")
-    _check_shares(desired, invariants)
+    _check_shares(desired, invariants, is_unsplit)
 
 
-def _check_shares(desired, invariants):
+def _check_shares(desired, invariants, is_unsplit):
     host = desired.format_host(f"{desired.names.name}-predictor")
     call = next((call for call in desired.list_calls() if call.host == host), None)
     if call is None:
@@ -61,20 +61,21 @@ def _check_shares(desired, invariants):
     expected = {desired.max_percent if desired.canary else 100}
     if desired.mode == "Knative":  # the rolled-out revision may run the canary's version too
         expected.add(100)
-    elif desired.has_plan and desired.transformer:  # the rollout waits at its current step
+    elif desired.has_plan and desired.transformer and is_unsplit:  # the rollout waits at its step
         expected.update(weight for weight in (0, *PLAN_WEIGHTS) if weight <= desired.max_percent)
     if round(shares[version]) not in expected:
         raise ViolationError("final", f"the shares are {dict(shares)}")
 
 
 def _check_leftovers(cluster, desired):
-    """The cluster has the objects of a new installation, apart from earlier revisions."""
+    """Apart from earlier revisions and the alias, the objects are those of a new installation."""
     installation = cluster.installation
     config = (*installation.build_objects(), *installation.build_domain_config(desired.domain))
     manifests = (*desired.names.build_prerequisites(), *filter(None, desired.build().values()))
     fresh = _simulate(Snapshot.of((*config, *manifests)), cluster, assume="ready")
     namespace = desired.names.namespace
     extra = _list_children(cluster.snapshot, namespace) - _list_children(fresh.snapshot, namespace)
+    extra = {ref for ref in extra if ref.name != f"{desired.names.name}-incluster"}  # it stays
     if desired.canary:
         extra = {ref for ref in extra if "prev" not in ref.name.split("-")}
     if extra and not desired.is_deleted:

@@ -160,10 +160,11 @@ def test_a_rollout_waits_until_the_transformer_can_reach_the_canary():
         team.cluster.on_change = lambda: None
         team.spec["transformer"], team.canary = TRANSFORMER, "v2"
         team.plan["readyTimeout"] = "1m"
+        team.annotations["ingressctl.dev/split-in-cluster"] = "false"
         assert "IC7213" in team.commit()
         team.cluster.run(300)
         assert (team.progress.phase, team.progress.weight) == ("Progressing", 0)
-        team.annotations["ingressctl.dev/split-in-cluster"] = "true"
+        del team.annotations["ingressctl.dev/split-in-cluster"]
         assert "IC7213" not in team.commit()
         team.run_until(lambda: team.progress.is_complete, "the rollout does not resume")
 

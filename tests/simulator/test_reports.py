@@ -166,9 +166,10 @@ def test_a_port_change_is_refused_only_during_another_update(cluster, preview):
 
 
 def test_a_domain_mapping_that_bypasses_the_split_is_a_warning(cluster, preview):
-    desired = replace(STANDARD, has_mapping=True)
-    deploy(cluster, build(desired), desired.build()[MAPPING])
-    findings = preview(build(replace(desired, canary=Model("v2", "blue"), percent=50)))
+    mapping = replace(STANDARD, has_mapping=True).build()[MAPPING]
+    mapping["spec"]["ref"] = {"apiVersion": "v1", "kind": "Service", "name": "m-predictor"}
+    deploy(cluster, build(STANDARD), mapping)
+    findings = preview(build(replace(STANDARD, canary=Model("v2", "blue"), percent=50)))
     assert MAPPING.name in findings["IC3230"]
 
 
@@ -230,13 +231,14 @@ def test_preview_says_that_a_paused_service_keeps_its_canary(cluster, preview):
     assert "IC7105" not in preview(build(replace(split, percent=0)))
 
 
-def test_an_in_cluster_split_is_said_to_need_a_mesh(cluster, preview):
+def test_an_in_cluster_split_says_what_rules_it_out(cluster, preview):
     manifest = build(replace(STANDARD, canary=Model("v2", "blue"), percent=30, transformer="t1"))
     deploy(cluster, manifest)
     manifest["metadata"]["annotations"][SPLIT_IN_CLUSTER] = "true"
-    assert "Ready will be False" in preview(manifest)["IC3231"]
-    manifest["metadata"]["annotations"]["linkerd.io/inject"] = "enabled"
     assert "IC3231" not in preview(manifest)
+    manifest["metadata"]["annotations"]["ingressctl.dev/protect-in-cluster"] = "true"
+    manifest["metadata"]["annotations"]["ingressctl.dev/api-keys"] = "keys"
+    assert "protect-in-cluster" in preview(manifest)["IC3231"]
 
 
 def test_preview_says_that_a_new_transformer_restarts_the_router_of_a_graph(cluster, tmp_path):

@@ -12,6 +12,7 @@ from ingressctl.core.kinds import DEPLOYMENT
 from ingressctl.core.status import conditions
 from tests import tiers
 from tests.access import builders
+from tests.kingress.builders import build
 from tests.simulator import installations
 from tests.simulator.cluster import Cluster
 from tests.simulator.installations import ROUTER_IMAGE
@@ -86,7 +87,10 @@ def test_the_in_cluster_alias_stays_until_the_graph_has_moved():
         deploy(cluster, *PREREQUISITES, split, build_graph())
         assert has_service(cluster, "m-incluster")
         require_answers(cluster)
-        deploy(cluster, build_service(STANDARD))
+        split["metadata"]["annotations"][SPLIT_IN_CLUSTER] = "false"
+        spec = {"podSelector": {}, "ingress": [{"from": [{"podSelector": {}}]}]}
+        kind = ("networking.k8s.io/v1", "NetworkPolicy")
+        deploy(cluster, split, build(*kind, "own", SERVICE.namespace, spec=spec))
         assert not has_service(cluster, "m-incluster")
 
 

@@ -38,7 +38,11 @@ def apply_patch(obj, operations):
         *parents, key = (step.replace("~1", "/").replace("~0", "~") for step in steps)
         target = result
         for parent in parents:
-            target = target[parent]
+            target = target[int(parent) if isinstance(target, list) else parent]
+        if isinstance(target, list):
+            index = len(target) if key == "-" else int(key)
+            target[index : index + (operation["op"] == "replace")] = [operation["value"]]
+            continue
         assert (key in target) == (operation["op"] != "add"), operation
         if operation["op"] == "remove":
             del target[key]

@@ -231,10 +231,10 @@ ANNOTATIONS = (
     Annotation(
         key=keys.SPLIT_IN_CLUSTER,
         kinds=SERVICE,
-        parse=values.parse_boolean,
+        parse=values.parse_in_cluster_split,
         example="true",
-        description="Split in-cluster traffic too",
-        page="guides/canaries.md#split-in-cluster-traffic",
+        description="Choose when in-cluster calls move to the cluster-local gateway",
+        page="reference/canaries.md#in-cluster-splits",
         switch=Switch.PRUNE_STALE_ROUTES,
     ),
     Annotation(
@@ -285,6 +285,7 @@ BY_KEY: Mapping[str, Annotation] = {annotation.key: annotation for annotation in
 INTERNAL_KEYS = frozenset(
     keys.PREFIX + name
     for name in (
+        "aborted-generation",
         "autoscaled",
         "claimed-by",
         "component-hosts",

@@ -30,6 +30,15 @@ def parse_boolean(text: str) -> bool:
     return text.lower() == "true"
 
 
+def parse_in_cluster_split(text: str) -> str:
+    """Parse "true", "false" or "gateway" in any case."""
+    if text.lower() not in ("true", "false", "gateway"):
+        raise InvalidValueError(
+            f"{text[:100]!r} is not a boolean", 'use "true", "false" or "gateway"'
+        )
+    return text.lower()
+
+
 def parse_header_name(text: str) -> str:
     """Return the name of a header that routes can match on, or "" for the default."""
     if text and not _HEADER.fullmatch(text):

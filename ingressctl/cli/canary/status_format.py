@@ -19,6 +19,7 @@ from ingressctl.plan.describe.inspector import Description
 from ingressctl.plan.describe.traffic_splits import Share, TrafficSplit
 
 WIDTH = 120
+_FIX_LABEL = "Fix: "
 _CURL_OPTION = re.compile(r"(?= -[Hd] )")
 
 
@@ -31,7 +32,7 @@ def format_status(description: Description, observation: Observation | None) -> 
     if notes := list(_format_notes(description, observation)):
         yield ""
         for note in notes:
-            is_command = note.startswith(comparison_status.COMMAND_LABEL)
+            is_command = note.startswith((comparison_status.COMMAND_LABEL, _FIX_LABEL))
             yield from [note] if is_command else layout.wrap(note, WIDTH)
     if description.tags:
         yield from ("", "Tags:")
@@ -90,7 +91,8 @@ def format_latency(seconds: float | None) -> str:
 
 
 def _format_notes(description: Description, observation: Observation | None) -> Iterator[str]:
-    yield from (f"Traffic: {text}" for text in _explain_split(description))
+    for text in _explain_split(description):
+        yield f"{_FIX_LABEL}{text}" if text.startswith("kubectl ") else f"Traffic: {text}"
     if description.rollout:
         yield f"Rollout: {rollout_state.format_progress(description.rollout)}"
         yield from comparison_status.format_notes(description)
@@ -107,7 +109,8 @@ def _format_notes(description: Description, observation: Observation | None) -> 
 
 def _explain_split(description: Description) -> Iterator[str]:
     """Yield the reasons why the weights in the spec do not apply."""
-    yield from validation.explain_unsupported_weights(description.findings)
+    unsupported = list(validation.explain_unsupported_weights(description.findings))
+    yield from unsupported or description.bypasses
     for name in validation.find_broken_canaries(description.obj, description.findings):
         yield f"canary {name} cannot be built; stable gets its share while it has no ready pod"
     if not (description.rollout and description.rollout.is_complete):  # beside KServe, at rest

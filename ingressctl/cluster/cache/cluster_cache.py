@@ -334,8 +334,10 @@ class ClusterCache:
 
     def _reconfigure(self) -> None:
         absent = self._unwatched | (self._not_served - self._served)
-        if absent != self.settings.absent:
-            self.settings = replace(self.settings, absent=absent)
+        denied = (kind for (kind, _), state in self._states.items() if state == "forbidden")
+        settings = replace(self.settings, absent=absent, forbidden=frozenset(denied))
+        if settings != self.settings:
+            self.settings = settings
             self.store.reconfigure(self.settings)
 
     def _report_validation(

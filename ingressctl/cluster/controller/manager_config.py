@@ -15,7 +15,16 @@ from ingressctl.cluster.controller.reconcile_loop import ControllerOptions
 from ingressctl.cluster.controller.route_publisher import RouteSink
 from ingressctl.cluster.webhook.options import WebhookOptions
 from ingressctl.cluster.webhook.service import AdmissionConfig
-from ingressctl.core.kinds import COLLECTOR, CONFIG_MAP, KNATIVE_SERVICE, POD, SECRET, Resource
+from ingressctl.core.kinds import (
+    COLLECTOR,
+    CONFIG_MAP,
+    GATEWAY,
+    ISTIO_GATEWAY,
+    KNATIVE_SERVICE,
+    POD,
+    SECRET,
+    Resource,
+)
 from ingressctl.core.provider import Provider
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Snapshot
@@ -185,9 +194,11 @@ def build_admission_config(
     config_maps = {
         (CONFIG_MAP, name) for name in registration.list_config_namespaces(config.settings)
     }
+    # These decide whether any caller can reach a canary.
+    listed = frozenset((*rbac.IN_CLUSTER_SPLIT, GATEWAY, ISTIO_GATEWAY))
     return AdmissionConfig(
         options=options,
-        settings=config.settings,
+        settings=replace(config.settings, listed=listed),
         providers=config.providers,
         sources=sources,
         mutates_pods=config.mutates_pods,
@@ -197,7 +208,9 @@ def build_admission_config(
         watches=[
             (resource, scope)
             for resource, scope, _ in list_watches(config)
-            if resource in cached or (resource.identity, scope) in config_maps
+            if resource in cached
+            or resource.identity in listed
+            or (resource.identity, scope) in config_maps
         ],
         timing=config.timing,
     )

@@ -226,6 +226,8 @@ class Outcome(Value, frozen=True):
     """Replaces the default report, in `ready_condition`, of a write that the API server rejects."""
     withdrawals: tuple[Patch, ...] = ()
     """Patches that end public access. They are sent even if other writes are blocked."""
+    alias_provider: str = ""
+    """The provider of the routes that have an alias, if the cluster-local gateway has its own."""
     is_fallback: bool = False
     """Whether the reconciler crashed or was skipped, so that it translated no routes."""
     blocked: tuple[Ref, ...] = ()

@@ -23,6 +23,11 @@ def build(route: Route) -> dict[str, Any]:
     }
 
 
+def is_dedicated(route: Route) -> bool:
+    """Return whether a route exists only for its alias, unlike a Knative-mode service's own."""
+    return bool(route.alias) and route.ref.name != route.owner.ref.name
+
+
 def list_written_kinds(declared: tuple[Kind, ...]) -> tuple[Kind, ...]:
     """Return the kinds that a provider writes, given those it declares.
 

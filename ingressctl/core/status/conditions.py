@@ -18,6 +18,8 @@ Status = Literal["True", "False", "Unknown"]
 HOST_NOT_ON_GATEWAY = "HostNotOnGateway"
 """The reason of a route condition if the Gateway does not serve the published host."""
 ADDITIONAL_ROUTES_READY = "AdditionalRoutesReady"
+CANARY_BYPASSED = "CanaryBypassed"
+"""An informational condition, which exists while some requests cannot reach a canary."""
 MODELS_PUBLISHED = "ModelsPublished"
 """An informational condition: a service that loses a model name still serves its own hosts."""
 

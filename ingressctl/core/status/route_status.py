@@ -49,6 +49,7 @@ class _ConditionTypes(NamedTuple):
             *self.others,
             self.route,
             conditions.TRAFFIC_SETTLED,
+            conditions.CANARY_BYPASSED,
             conditions.MODELS_PUBLISHED,
             conditions.ADDITIONAL_ROUTES_READY,
         )

@@ -105,6 +105,8 @@ def _iter_owners(ref: Ref, service: Raw, reader: Reader) -> Iterator[tuple[Ref, 
             owner, _, suffix = variant.rpartition("-")
             if suffix in COMPONENTS:
                 yield Ref(*INFERENCE_SERVICE, ref.namespace, owner), suffix
+            elif suffix == "incluster":  # the alias of an in-cluster split
+                yield Ref(*INFERENCE_SERVICE, ref.namespace, owner), "predictor"
 
     # The name of a canary or a named predictor does not show where its owner's name ends.
     workload = reader.get_manifest(Ref(*KNATIVE_SERVICE, ref.namespace, ref.name))

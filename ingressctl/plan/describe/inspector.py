@@ -35,7 +35,7 @@ from ingressctl.core.provider import Provider
 from ingressctl.core.results.outcome import Finding, ReconcileFailure
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Reader, Snapshot
-from ingressctl.core.source.cluster_local import is_marked_private
+from ingressctl.core.source import cluster_local
 from ingressctl.core.status import route_record, route_status
 from ingressctl.core.table import Table, host_matches
 from ingressctl.extensions.serving.resources import DOMAIN_MAPPING, KSERVICE
@@ -145,6 +145,8 @@ class Description(Record):
     step: ReconcileResult | None
     snapshot: Snapshot
     tags: tuple[TagRoute, ...] = ()
+    bypasses: tuple[str, ...] = ()
+    """The requests to which a Standard-mode canary's share does not apply."""
     rollout: Progress | None = None
     scales: tuple[RevisionScale, ...] = ()
     pending_workloads: tuple[Ref, ...] = ()
@@ -286,6 +288,7 @@ def describe(
         step=result,
         snapshot=shown,
         tags=tags,
+        bypasses=tuple(traffic_splits.explain_bypasses(obj, reader)),
         rollout=progress,
         scales=revision_scales.find(node, shown),
         pending_workloads=tuple(pending),
@@ -350,7 +353,10 @@ def _should_verify_urls(state: _RootState, forbidden: frozenset[Kind]) -> bool:
     # components of a private service public URLs.
     routes = state.reader.settings.controller.routes
     is_own_status = bool(uid_of(state.root)) and routes.reports_only_routed_urls
-    if is_own_status and not is_marked_private(state.root):
+    is_private = cluster_local.is_marked_private(state.root) or cluster_local.is_enforced(
+        state.root, state.reader
+    )
+    if is_own_status and not is_private:
         return False
     if presence.is_bare_export(ref_of(state.root), state.reader):
         return False

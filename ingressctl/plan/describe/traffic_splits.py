@@ -8,13 +8,14 @@ a gateway accepted. In Knative mode, they come from each Knative Service's `spec
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping
+from contextlib import suppress
 from typing import Any
 
 from ingressctl.api.formats.mappings import get_text
 from ingressctl.api.kinds import KNATIVE_SERVICE
 from ingressctl.api.knative import ingresses
 from ingressctl.api.kserve import rollout_pins, route_pins
-from ingressctl.api.kserve.configmaps import LEGACY_MODES
+from ingressctl.api.kserve.configmaps import LEGACY_MODES, ConfigError
 from ingressctl.api.kserve.inferenceservices import KIND as INFERENCE_SERVICE
 from ingressctl.api.kserve.inferenceservices import PREVIOUS_TAG, FieldTypeError, InferenceService
 from ingressctl.api.kserve.rollouts import Progress
@@ -32,7 +33,11 @@ from ingressctl.plan.describe.route_rows import RouteRow
 from ingressctl.reconcile.resources.kind_names import KNATIVE
 from ingressctl.sources.kserve.inferenceservice import views
 from ingressctl.sources.kserve.inferenceservice.status import saved_revisions
-from ingressctl.sources.kserve.inferenceservice.workloads import handover
+from ingressctl.sources.kserve.inferenceservice.workloads import (
+    bypassed_canaries,
+    handover,
+    split_bypass,
+)
 
 REVISION = (KNATIVE, "Revision")
 ROUTE = (KNATIVE, "Route")
@@ -115,9 +120,23 @@ def find(
     shares = (
         tuple(_list_stopped_shares(service))
         or tuple(_list_status_shares(service, progress))
-        or tuple(_list_standard_shares(service, tuple(rows), snapshot, progress))
+        or tuple(_list_standard_shares(service, tuple(rows), reader, progress))
     )
     return (TrafficSplit(node.ref, shares),)
+
+
+def explain_bypasses(obj: Raw, reader: Reader) -> Iterator[str]:
+    """Yield a sentence for each kind of request that a Standard-mode canary's share misses.
+
+    The kubectl commands that correct the callers follow.
+    """
+    if ref_of(obj).group_kind == INFERENCE_SERVICE:
+        with suppress(ConfigError, FieldTypeError):  # each has its own finding
+            service = views.read(obj, reader)
+            if causes := bypassed_canaries.list_causes(service, reader):
+                yield from causes.values()
+                bypasses = split_bypass.find_bypasses(service, reader)
+                yield from (bypass.command for bypass in bypasses if bypass.command)
 
 
 def explain_single_revision(splits: Iterable[TrafficSplit]) -> Iterator[str]:
@@ -154,10 +173,11 @@ def _list_ingress_shares(obj: Raw, snapshot: Snapshot) -> Iterator[Share]:
 def _list_standard_shares(
     service: InferenceService,
     rows: tuple[RouteRow, ...],
-    snapshot: Snapshot,
+    reader: Reader,
     progress: Progress | None,
 ) -> Iterator[Share]:
     """Yield the shares of the stable predictor and its canaries."""
+    snapshot = reader.snapshot
     planned = {progress.canary: progress.weight} if progress else {}
     canaries = {
         service.canary_name(item): planned.get(item.predictor.name or "", item.trafficPercent)
@@ -168,6 +188,8 @@ def _list_standard_shares(
     running = handover.iter_predictor_names(snapshot.owned(service.owner))
     others = [name for name in running if name not in desired]
     served = _compute_served_percents((*desired, *others), rows)
+    if canaries and _is_never_split(service, reader):
+        served = {**dict.fromkeys(desired, 0), stable: FULL_PERCENT}
     desired |= {name: 0 for name in others if served.get(name)}
     for name, percent in desired.items():
         deployment = snapshot.get(Ref(*DEPLOYMENT, service.namespace, name))
@@ -194,6 +216,14 @@ def _list_standard_shares(
             backend=name,
             is_unavailable=is_unavailable,
         )
+
+
+def _is_never_split(service: InferenceService, reader: Reader) -> bool:
+    """Return whether every known caller goes to the stable predictor, whatever the routes say."""
+    try:
+        return split_bypass.find_total_bypass(service, reader) is not None
+    except ConfigError:  # has its own finding
+        return False
 
 
 def _find_failure(deployment: OwnerNode) -> ReadyState | None:

@@ -62,17 +62,23 @@ def find_for_component(service: InferenceService, component: str, reader: Reader
         service.ref,
         component,
         host or _get_default_host(service, component, reader),
-        may_use_mesh=component == "transformer" and not caller.refuses_sidecar,
+        may_use_mesh=_has_proxy(service, component, reader),
     )
+
+
+def _has_proxy(service: InferenceService, component: str, reader: Reader) -> bool:
+    with suppress(ConfigError):  # has its own finding
+        return in_cluster.has_proxy(service, component, reader)
+    return False
 
 
 def _get_default_host(service: InferenceService, component: str, reader: Reader) -> str:
     """Return the host that the writer of the workloads fills in."""
     name = service.object_name("predictor")
     is_knative = reader.exists(Ref(*KNATIVE_SERVICE, service.namespace, name))
-    if component == "transformer" and "workloads" in reader.settings.write and not is_knative:
+    if "workloads" in reader.settings.write and not is_knative:
         with suppress(ConfigError):  # has its own finding
-            name = in_cluster.resolve_service_name(service, name, reader)
+            name = in_cluster.resolve_service_name(service, component, name, reader)
     return f"{name}.{service.namespace}"
 
 

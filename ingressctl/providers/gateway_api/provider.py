@@ -27,6 +27,7 @@ from ingressctl.core.provider import (
     reject_routes,
 )
 from ingressctl.core.results.outcome import Finding
+from ingressctl.core.routing import alias_service
 from ingressctl.core.snapshot import Kind, Reader
 from ingressctl.core.table import Table
 from ingressctl.providers.gateway_api import (
@@ -56,14 +57,14 @@ class GatewayAPI(Extensions):
     """A provider that writes HTTPRoutes for any Gateway API implementation."""
 
     name = "gateway_api"
-    kinds: tuple[Kind, ...] = (HTTP_ROUTE,)
+    kinds: tuple[Kind, ...] = (HTTP_ROUTE, SERVICE)
     route_formats = MappingProxyType({HTTP_ROUTE: HttpRouteFormat()})
     traits = Traits(
         route_api="HTTPRoute",
         forwards_to_hop=True,
         access_resources="the policy resources of your Gateway's controller, such as Envoy "
         "Gateway's SecurityPolicy, kgateway's TrafficPolicy or Istio's AuthorizationPolicy",
-        extra_reads=(REFERENCE_GRANT,),
+        extra_reads=(REFERENCE_GRANT, GATEWAY),
         policy_kinds=(policies.SECURITY,),
         unset_timeout="not set; the gateway's default applies",
         check_routes=True,
@@ -82,10 +83,10 @@ class GatewayAPI(Extensions):
 
     meter = meter.GatewayMeter()
 
-    _limits = lowering.Limits(name, capabilities, mesh_ports=True)
+    _limits = lowering.Limits(name, capabilities, mesh_ports=True, local_aliases=True)
 
     def emit(self, routes: tuple[Route, ...], *, reads: Reader) -> ProviderOutput:
-        """Return one HTTPRoute per host group."""
+        """Return one HTTPRoute per host group, and the Service of an in-cluster split's alias."""
         if not routes:
             return empty_output()
         lowered, losses = lowering.lower(routes, self._limits)
@@ -103,8 +104,12 @@ class GatewayAPI(Extensions):
         )
         if problem := next(_iter_backend_excess(lowered, reads), ""):
             return reject_routes(routes[0].owner, problem)
+        aliases = map(alias_service.build, filter(alias_service.is_dedicated, routes))
         return ProviderOutput(
-            routes[0].owner, objects, findings=tuple(dict.fromkeys(findings)), shared=grants
+            routes[0].owner,
+            (*objects, *aliases),
+            findings=tuple(dict.fromkeys(findings)),
+            shared=grants,
         )
 
     def merge(self, emissions: Iterable[ProviderOutput]) -> ProviderOutput:

@@ -206,6 +206,13 @@ DIFFERENCES = (
         "Pods must not be removed while they still receive traffic.",
     ),
     Difference(
+        (Switch.SPLIT_IN_CLUSTER,),
+        "In Standard mode, calls from inside the cluster reach only the stable predictor.",
+        "A service with a canary gets an in-cluster address whose calls are split, and its "
+        "transformer and graphs move there. The status reports the callers that are not split.",
+        "A canary that serves nothing must not look proven.",
+    ),
+    Difference(
         (Switch.CANARY_SERVICE_PORTS,),
         "A canary's ports are read from the stable Service.",
         "A canary's ports are read from its own Service.",

@@ -14,7 +14,6 @@ from ingressctl.plan.explain.hints import addressees
 from ingressctl.plan.explain.hints.hint import Hint
 from ingressctl.plan.explain.hints.tag_selectors import TagSelector
 from ingressctl.plan.explain.model import Leaf
-from ingressctl.sources.kserve.inferenceservice import in_cluster
 from ingressctl.sources.kserve.inferenceservice.workloads import split_bypass
 
 
@@ -77,7 +76,7 @@ def explain_caller(
         fixes.append(f"{remedy}, and copy the header in the transformer")
         cause = f"{receiver}, which calls the stable predictor directly and never a canary"
         return Hint(cause, "; or ".join(fixes))
-    if component == "transformer" and in_cluster.is_requested(service):
+    if component == "transformer" and service.canaries:
         cause = f"{receiver}, so the tag applies only if the transformer passes the header on"
         fixes.insert(0, "copy the header into the transformer's calls of the predictor")
         return Hint(cause, "; or ".join(fixes), may_apply_later=True)
@@ -105,5 +104,5 @@ def _find_bypass_remedy(service: InferenceService, reader: Reader) -> str:
     with suppress(ConfigError):  # has its own finding
         for bypass in split_bypass.find_bypasses(service, reader):
             if bypass.caller == split_bypass.TRANSFORMER:
-                return bypass.remedy
+                return bypass.help
     return ""

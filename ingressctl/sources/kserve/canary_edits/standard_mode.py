@@ -3,12 +3,14 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Mapping
+from contextlib import suppress
 
 from ingressctl.api.formats.mappings import omit_keys
 from ingressctl.api.kserve import rollouts
+from ingressctl.api.kserve.configmaps import ConfigError
 from ingressctl.api.kserve.inferenceservices import FRAMEWORKS, InferenceService
 from ingressctl.api.records import replace
-from ingressctl.api.refs import Raw
+from ingressctl.api.refs import Raw, uid_of
 from ingressctl.api.switches import Switch
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source import canary_weights
@@ -17,6 +19,7 @@ from ingressctl.core.status import stored_routes
 from ingressctl.finding_codes import codes
 from ingressctl.sources.kserve.canary_edits import overrides
 from ingressctl.sources.kserve.inferenceservice.podspec import predictor_pod
+from ingressctl.sources.kserve.inferenceservice.workloads import split_bypass
 from ingressctl.sources.kserve.pods import strategic_merge
 
 
@@ -27,6 +30,7 @@ def apply(obj: Raw, service: InferenceService, request: Request, reader: Reader)
     current = {item.predictor.name or "": item.trafficPercent for item in service.canaries}
     if request.action == "promote":
         name = canary_weights.resolve_name("".join(request.words), current)
+        _require_served(service, name, request, reader)
         if request.stage != "remove":
             return _prepare_promotion(obj, service, name, request)
         edit = _promote(obj, service, name)
@@ -50,6 +54,22 @@ def apply(obj: Raw, service: InferenceService, request: Request, reader: Reader)
     changed = canary_weights.resolve(request.words, current, "stable", request.command)
     overrides.require_manual_weights(service, changed)
     return _set_weights(obj, current, changed)
+
+
+def _require_served(service: InferenceService, name: str, request: Request, reader: Reader) -> None:
+    """Refuse to promote a canary whose share no caller sends, since it only seems to be proven."""
+    has_share = any(item.trafficPercent for item in service.canaries if item.predictor.name == name)
+    # Files rarely show the gateways, and `canary status` lists what is known of them.
+    if not (has_share and uid_of(service.raw)):
+        return
+    with suppress(ConfigError):  # the edit's validation reports it
+        if bypass := split_bypass.find_total_bypass(service, reader):
+            raise CanaryError(
+                f"canary {name} has not served its share, because requests from {bypass.caller} "
+                "are not split",
+                f"to promote it untested, first run `{request.command} set {name}=0`; to test it, "
+                f"{bypass.help}",
+            )
 
 
 def _get_name(canary: Raw) -> str:

@@ -15,9 +15,10 @@ from ingressctl.api.refs import Ref
 from ingressctl.core import naming
 from ingressctl.core.kinds import KNATIVE_SERVICE, SERVICE
 from ingressctl.core.results.outcome import Finding
+from ingressctl.core.routing import mesh_proxies
 from ingressctl.finding_codes import codes
-from ingressctl.sources.kserve.checks import in_cluster_split
 from ingressctl.sources.kserve.checks.context import KServeContext
+from ingressctl.sources.kserve.inferenceservice import alias_policies
 
 _ARGUMENT = re.compile(r"--predictor_host[= ]+(?:https?://)?([\w.-]+)(?::(\d+))?(?![^\s/])")
 _COMPONENT_NAME = re.compile(r"(.+)-predictor(?:-default)?")
@@ -34,7 +35,7 @@ def check(context: KServeContext) -> Iterator[Finding]:
             may_work = False
             if not problem and _is_bare_knative_host(host.lower(), service, context):
                 problem = "lacks the namespace, so without a sidecar the local gateway returns 404"
-                may_work = in_cluster_split.has_sign_of_mesh(service, context.reader)
+                may_work = _may_have_sidecar(service, name, context)
             if problem:
                 yield Finding.of(
                     codes.WRONG_PREDICTOR_HOST,
@@ -45,6 +46,13 @@ def check(context: KServeContext) -> Iterator[Finding]:
                     problem=problem,
                     right=f"{service.object_name('predictor')}.{service.namespace}",
                 ).lower_if(may_work)
+
+
+def _may_have_sidecar(service: InferenceService, component: str, context: KServeContext) -> bool:
+    namespace = mesh_proxies.get_namespace(service.namespace, context.reader)
+    pods = alias_policies.read_pods(service, component, context.reader)
+    is_in_istio = mesh_proxies.get_istio_mode(namespace, *pods) in ("sidecar", "ambient")
+    return is_in_istio or mesh_proxies.has_other_sidecar(namespace, *pods)
 
 
 def _is_bare_knative_host(host: str, service: InferenceService, context: KServeContext) -> bool:

@@ -17,9 +17,8 @@ from ingressctl.api.switches import Switch
 from ingressctl.core import naming, presence, waits
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.values import Value
-from ingressctl.sources.kserve.common import configuration
-from ingressctl.sources.kserve.inferencegraph import service_urls
-from ingressctl.sources.kserve.inferencegraph.service_urls import TargetError
+from ingressctl.sources.kserve.common import configuration, service_urls
+from ingressctl.sources.kserve.common.service_urls import TargetError
 
 Target = TypeVar("Target", Step, Fallback)
 

@@ -13,6 +13,7 @@ from ingressctl.api.refs import Ref
 from ingressctl.api.switches import Switch
 from ingressctl.core import naming
 from ingressctl.sources.kserve.common import deployment_modes
+from ingressctl.sources.kserve.inferenceservice import alias_waits
 from ingressctl.sources.kserve.inferenceservice.errors import (
     ComponentError,
 )
@@ -28,6 +29,7 @@ from ingressctl.sources.kserve.inferenceservice.status import (
     workload_status,
 )
 from ingressctl.sources.kserve.inferenceservice.workloads import (
+    bypassed_canaries,
     component_objects,
     handover,
     predictors,
@@ -42,6 +44,8 @@ def reconcile(scope: ServiceScope, now: datetime) -> ComponentsResult:
     """Build a running service's components and update its status. Raises ConfigError."""
     result = ComponentsResult()
     _clear_removed_components(scope)
+    if scope.is_standard:
+        scope.draft.alias_wait = alias_waits.find(scope.service, scope.reader, now)
     try:
         _add_components(scope, result, now)
     except ComponentError as error:
@@ -51,6 +55,7 @@ def reconcile(scope: ServiceScope, now: datetime) -> ComponentsResult:
     else:
         result.deletes = _list_stale_workloads(scope, result)
     handover.reconcile(scope, result, now)  # some of those must stay while they serve
+    bypassed_canaries.report(scope)
     return result
 
 

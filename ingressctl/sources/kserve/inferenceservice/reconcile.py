@@ -178,6 +178,7 @@ def _build_outcome(scope: ServiceScope, components: ComponentsResult) -> Outcome
         serving=components.serving,
         routes=routing.routes,
         provider=provider,
+        alias_provider=routing.alias_provider,
         status=status,
         events=(
             *components.events,

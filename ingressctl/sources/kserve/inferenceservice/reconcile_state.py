@@ -24,6 +24,7 @@ from ingressctl.core.values import Value
 from ingressctl.sources.kserve.common import gateway_choice, gateways
 from ingressctl.sources.kserve.common.configuration import KServeConfig
 from ingressctl.sources.kserve.inferenceservice import readiness
+from ingressctl.sources.kserve.inferenceservice.alias_waits import NO_WAIT, AliasWait
 from ingressctl.sources.kserve.inferenceservice.tags import Tags
 from ingressctl.sources.kserve.inferenceservice.variant_options import VariantOptions
 
@@ -47,8 +48,9 @@ class StatusDraft:
     stable_scale: Scale | None = None
     canary_scales: Mapping[str, Scale] = field(default_factory=dict)
     """The sizes that a rollout gives to the predictor, and to its canary by name."""
+    alias_wait: AliasWait = NO_WAIT
     is_alias_used: bool = False
-    """Whether a caller still needs the alias of an in-cluster split that was removed."""
+    """Whether a caller needs the alias, although the controller gives it to none."""
     gateway_wait: GatewayWait | None = None
     """What IngressReady waits for, if only a gateway keeps it from being True."""
 
@@ -207,3 +209,4 @@ class RoutingResult(Value, frozen=True):
     findings: tuple[Finding, ...] = ()
     errors: tuple[ReconcileFailure, ...] = ()
     requeue_after: float | None = None
+    alias_provider: str = ""

@@ -93,7 +93,7 @@ def _check_backend_count(service: InferenceService, reader: Reader) -> Iterator[
         return
     ingress = configuration.load_ingress(reader)
     unrouted = visibility.is_unexposed(service, ingress, reader)
-    is_routed = not unrouted or in_cluster.select_mechanism(service, reader)
+    is_routed = not unrouted or in_cluster.select(service, reader).gateway
     traits = find_traits(deployment_modes.select_provider("Standard", ingress, reader), reader)
     if is_routed and traits.route_api == "HTTPRoute":
         yield FieldError(

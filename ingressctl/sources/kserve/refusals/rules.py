@@ -14,7 +14,7 @@ from ingressctl.core.snapshot import Reader
 from ingressctl.finding_codes import codes
 from ingressctl.sources.kserve.inferenceservice import edit_consent, validation
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
-from ingressctl.sources.kserve.refusals import plan_edits, workload_edits
+from ingressctl.sources.kserve.refusals import plan_edits, unserved_shares, workload_edits
 from ingressctl.sources.kserve.rollouts import scopes, target
 
 Rule = Callable[[ServiceScope, ServiceScope], Iterable[Finding]]
@@ -26,6 +26,7 @@ RULES: tuple[Rule, ...] = (
     workload_edits.check_rename,
     workload_edits.check_promotion,
     workload_edits.check_ports,
+    unserved_shares.check,
 )
 
 

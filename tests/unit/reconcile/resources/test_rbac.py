@@ -114,6 +114,8 @@ def looked_at(provider: str, write: frozenset[Part]) -> Iterator[Kind]:
     """Return the kinds that the reconcilers or the envoy provider looked up."""
     yield from (kind for kind, source in registry.BY_KIND.items() if not source.feature)
     yield from get_traits(PROVIDERS[provider]).policy_kinds  # only a live controller waits for them
+    if get_traits(PROVIDERS[provider]).in_cluster_split:  # these worlds have no local gateway
+        yield from rbac.IN_CLUSTER_SPLIT
     if provider == "envoy":
         yield service_discovery.ENDPOINT_SLICE
     for step in steps(provider, write):

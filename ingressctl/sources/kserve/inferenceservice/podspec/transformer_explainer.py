@@ -21,8 +21,8 @@ def build_pod(component: str, raw: Raw, typed: Component, scope: ServiceScope) -
     service, reader = scope.service, scope.reader
     containers = tuple(raw.get("containers") or ()) or ({},)
     predictor = scope.draft.former or service.object_name("predictor")
-    if component == "transformer" and scope.is_standard:
-        predictor = in_cluster.resolve_service_name(service, predictor, reader)
+    if scope.is_standard and not scope.draft.alias_wait.holds_callers:
+        predictor = in_cluster.resolve_service_name(service, component, predictor, reader)
     default_args = _build_default_args(typed, service, predictor)
     if raw.get("art"):
         first = art_explainer.build_container(raw["art"], default_args, reader=reader)

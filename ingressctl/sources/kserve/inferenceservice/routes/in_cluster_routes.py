@@ -1,4 +1,4 @@
-"""Build the route that gives in-cluster callers the predictor's canary split."""
+"""Build the routes that give in-cluster callers the predictor's canary split."""
 
 from __future__ import annotations
 
@@ -8,9 +8,10 @@ from ingressctl.api.kserve import rollouts
 from ingressctl.api.records import replace
 from ingressctl.core import naming
 from ingressctl.core.model import ANY, MESH, ROUTED, GatewayRef, Host, HostGroup, Match, Route, Rule
-from ingressctl.core.provider import InClusterSplit, Readiness
+from ingressctl.core.provider import Readiness
 from ingressctl.core.values import Value
 from ingressctl.sources.kserve.common import domain_templates
+from ingressctl.sources.kserve.common.local_gateway import LocalGateway, Obstacle
 from ingressctl.sources.kserve.inferenceservice import in_cluster, readiness, service_ports
 from ingressctl.sources.kserve.inferenceservice.reconcile_state import RoutingContext
 from ingressctl.sources.kserve.inferenceservice.routes import canary_weights, standard_routes
@@ -19,30 +20,61 @@ _GRPC_SUFFIX = "grpc"
 
 
 class InClusterRoutes(Value, frozen=True):
-    """The desired route, or the names of the stored objects that stay instead, and the verdict."""
+    """The desired routes, or the names of the stored objects that stay instead."""
 
     routes: tuple[Route, ...] = ()
     kept_names: frozenset[str] = frozenset()
     verdict: Readiness = Readiness.accepted()
+    """Whether the alias answers, if callers depend on it."""
+    alias_provider: str = ""
 
 
 _NONE = InClusterRoutes()
 
 
 def select(context: RoutingContext) -> InClusterRoutes:
-    """Return the in-cluster route, if the service has one."""
-    if context.reader.additional_provider:  # two routes for one Service would conflict in a mesh
+    """Return the routes of the alias and of the mesh, if the service has them."""
+    service, reader = context.service, context.reader
+    name, wait = in_cluster.get_route_name(service), context.draft.alias_wait
+    kept = frozenset((name,) if wait.keeps_former_route else ())
+    if reader.additional_provider:  # the primary pass builds them, perhaps of this provider's kind
+        return InClusterRoutes(
+            kept_names=frozenset((name,)) if context.draft.is_alias_used else kept
+        )
+    split = in_cluster.select(service, reader)
+    gateway = split.gateway or _find_former_gateway(context)
+    if gateway is None and not split.has_mesh_route:
         return _NONE
-    mechanism = in_cluster.select_mechanism(context.service, context.reader)
-    if not mechanism and _should_keep_alias(context):
-        mechanism = "gateway"
-    if not mechanism:
-        return _NONE
+    mesh = in_cluster.get_mesh_route_name(service, has_alias=gateway is not None)
     if _should_wait_for_predictor(context):
-        name = in_cluster.get_route_name(context.service)
-        return InClusterRoutes(kept_names=frozenset((name, f"{name}-{_GRPC_SUFFIX}")))
-    route = _build_route(context, mechanism)
-    return InClusterRoutes((route,), verdict=_judge(route, context))
+        return InClusterRoutes(kept_names=frozenset((name, mesh, f"{mesh}-{_GRPC_SUFFIX}")))
+    meshed = (_build_mesh_route(context, mesh),) if split.has_mesh_route else ()
+    if not isinstance(gateway, LocalGateway):
+        return InClusterRoutes(meshed, kept_names=frozenset((name,) if gateway else ()))
+    route = _build_alias_route(context, gateway)
+    is_called = split.gateway is not None and not context.draft.alias_wait.holds_callers
+    verdict = _judge(route, gateway, context) if is_called else Readiness.accepted()
+    return InClusterRoutes((route, *meshed), kept, verdict, gateway.provider)
+
+
+def _find_former_gateway(context: RoutingContext) -> LocalGateway | Obstacle | None:
+    """Return the gateway of an alias that is no longer given to callers, but may have some.
+
+    An obstacle means that the gateway is unusable, so the stored route stays as it is.
+    """
+    service, reader = context.service, context.reader
+    is_used = context.draft.is_alias_used
+    if not (is_used or in_cluster.get_setting(service) == "false"):
+        return None
+    found, is_stored = (
+        in_cluster.find_gateway(service, reader),
+        in_cluster.has_alias(service, reader),
+    )
+    if isinstance(found, Obstacle):
+        return found if is_used and is_stored and not found.is_exposure else None
+    if in_cluster.check_policies(service, found, reader):
+        return found if is_used and is_stored else None
+    return found if is_used or is_stored else None
 
 
 def _should_wait_for_predictor(context: RoutingContext) -> bool:
@@ -54,13 +86,9 @@ def _should_wait_for_predictor(context: RoutingContext) -> bool:
     )
 
 
-def _build_route(context: RoutingContext, mechanism: InClusterSplit) -> Route:
-    name = in_cluster.get_route_name(context.service)
-    if mechanism == "mesh":
-        route = standard_routes.build_route(context, name, tuple(_build_mesh_groups(context)))
-        return replace(route, regex_paths=False)
-    route = standard_routes.build_route(context, name, (_build_alias_group(context, name),))
-    return replace(route, alias=context.ingress.localGatewayService)
+def _build_mesh_route(context: RoutingContext, name: str) -> Route:
+    route = standard_routes.build_route(context, name, tuple(_build_mesh_groups(context)))
+    return replace(route, regex_paths=False)
 
 
 def _build_mesh_groups(context: RoutingContext) -> Iterator[HostGroup]:
@@ -86,7 +114,9 @@ def _exempt_routed(rule: Rule, context: RoutingContext) -> tuple[Rule, ...]:
     return (replace(rule, name="routed", matches=matches, timeout="", start_timeout=""),)
 
 
-def _build_alias_group(context: RoutingContext, name: str) -> HostGroup:
+def _build_alias_route(context: RoutingContext, gateway: LocalGateway) -> Route:
+    name = in_cluster.get_route_name(context.service)
+    context = replace(context, provider=gateway.provider, forwarding=None)
     full, *short = naming.with_short_forms(
         domain_templates.format_internal_host(context.service, name, context.reader),
         context.reader.settings.cluster_domain,
@@ -96,31 +126,27 @@ def _build_alias_group(context: RoutingContext, name: str) -> HostGroup:
         *(Host(host, "short", "local", "internal") for host in short),
     )
     rules = _split_rules(standard_routes.build_protocol_rules(context, "predictor"), context)
-    return HostGroup(
-        hosts, (GatewayRef("gateway", context.ingress.localGateway, reach="local"),), rules
-    )
+    wait = context.draft.alias_wait
+    names = (gateway.name, *wait.former_gateways)
+    entries = tuple(GatewayRef("gateway", item, reach="local") for item in names)
+    route = standard_routes.build_route(context, name, (HostGroup(hosts, entries, rules),))
+    return replace(route, alias=wait.former_host or gateway.host)
 
 
 def _split_rules(rules: tuple[Rule, ...], context: RoutingContext) -> tuple[Rule, ...]:
     if context.service.spec.predictor.timeout is None:  # direct calls have no default timeout
         rules = tuple(replace(rule, timeout="", start_timeout="") for rule in rules)
+    if context.service.spec.transformer is not None and context.variants.cookie:
+        # Its HTTP client keeps cookies, so each of its pods would stick to one variant.
+        context = replace(context, variants=replace(context.variants, cookie=""))
     return canary_weights.apply_weights(rules, context)
 
 
-def _judge(route: Route, context: RoutingContext) -> Readiness:
-    verdict = context.reader.providers[context.provider].readiness(route, reads=context.reader)
+def _judge(route: Route, gateway: LocalGateway, context: RoutingContext) -> Readiness:
+    verdict = context.reader.providers[gateway.provider].readiness(route, reads=context.reader)
     if verdict.ready:
         return verdict
-    message = f"the service mesh has not accepted route {route.ref.name}: {verdict.message}"
+    message = (
+        f"the cluster-local gateway has not accepted route {route.ref.name}: {verdict.message}"
+    )
     return replace(verdict, message=message, requeue_after=verdict.requeue_after or 1.0)
-
-
-def _should_keep_alias(context: RoutingContext) -> bool:
-    """Keep an existing alias until the annotation is removed and its callers have moved."""
-    service, reader = context.service, context.reader
-    if in_cluster.ANNOTATION not in service.annotations and not context.draft.is_alias_used:
-        return False
-    if context.traits.in_cluster_split != "gateway":
-        return False
-    alias = reader.get(in_cluster.get_alias_ref(service))
-    return alias is not None and not in_cluster.find_obstacle(service, reader)

@@ -39,6 +39,7 @@ class Selection(Value, frozen=True):
     """Whether the public routes serve. A service that should have none counts as served."""
     in_cluster_verdict: Readiness = Readiness.accepted()
     """Whether the route for callers in the cluster serves, if there is one."""
+    alias_provider: str = ""
     is_exposed: bool = True
     has_top_level_route: bool = False
     """Whether the service's own host and path are routed, although the verdict may be open."""
@@ -57,6 +58,7 @@ def select_routes(context: RoutingContext) -> Selection | naming.InvalidNameErro
         routes=(*public.routes, *internal.routes),
         keep=replace(public.keep, names=public.keep.names | internal.kept_names),
         in_cluster_verdict=internal.verdict,
+        alias_provider=internal.alias_provider,
     )
 
 

@@ -24,7 +24,12 @@ def report(
     """Update the draft, and return the result of the routing phase."""
     if isinstance(selection, naming.InvalidNameError):
         return _fail_invalid_host(context, selection)
-    result = RoutingResult(selection.routes, selection.keep, selection.findings)
+    result = RoutingResult(
+        selection.routes,
+        selection.keep,
+        selection.findings,
+        alias_provider=selection.alias_provider,
+    )
     if not selection.verdict.ready:
         if selection.has_top_level_route and (url := _build_path_url(context)):
             context.draft.fields["url"] = url
@@ -64,8 +69,8 @@ def _publish(selection: Selection, context: RoutingContext) -> tuple[ReconcileFa
     """Set url, address and IngressReady, or return an error if the Service is missing."""
     service, reader = context.service, context.reader
     name = context.get_backend_name(service.entry)
-    if service.entry == "predictor":
-        name = in_cluster.resolve_service_name(service, name, reader)
+    if service.entry == "predictor" and not context.draft.alias_wait.holds_callers:
+        name = in_cluster.resolve_service_name(service, "", name, reader)
     backend = reader.get(Ref("", "Service", service.namespace, name))
     is_missing = backend is None and name == context.get_backend_name(service.entry)
     if is_missing and not reader.is_enabled(Switch.VALIDATE_PUBLISHED_HOSTS):

@@ -6,7 +6,7 @@ They are its own transformer and explainer, and the graphs and DomainMappings in
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator
 from functools import partial
 from typing import Literal, NamedTuple
 
@@ -16,14 +16,13 @@ from ingressctl.api.knative import ingresses, keys
 from ingressctl.api.kserve import inferencegraphs, inferenceservices
 from ingressctl.api.kserve.inferenceservices import InferenceService
 from ingressctl.api.records import replace
-from ingressctl.api.refs import Raw, Ref, annotations_of, labels_of, ref_of
+from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.core import naming
 from ingressctl.core.kinds import SERVICE
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.values import Value
 from ingressctl.extensions.serving.resources import DOMAIN_MAPPING
 
-INJECT = "sidecar.istio.io/inject"
 _PREDICTOR_HOST = re.compile(r"--predictor_host[= ]+([^\s:]+)")
 
 Kind = Literal["transformer", "explainer", "graph", "mapping"]
@@ -36,7 +35,6 @@ class Caller(Value, frozen=True):
     ref: Ref
     host: str = ""
     """The host that the user gave it, or "" if it gets its address from a controller."""
-    refuses_sidecar: bool = False
 
     def __str__(self) -> str:
         return f"the {self.kind}" if self.is_component else str(self.ref)
@@ -108,9 +106,7 @@ def list_components(service: InferenceService) -> Iterator[Caller]:
     for kind in ("transformer", "explainer"):
         if (component := getattr(service.spec, kind)) is not None:
             host = read_predictor_host((component.containers or [{}])[0])
-            labels = {**service.labels, **(component.labels or {})}
-            annotations = {**service.annotations, **(component.annotations or {})}
-            yield Caller(kind, service.ref, host, _refuses_sidecar(labels, annotations))
+            yield Caller(kind, service.ref, host)
 
 
 def _get_index(namespace: str, reader: Reader) -> _CallerIndex:
@@ -137,8 +133,7 @@ def _add_graph(index: _CallerIndex, graph: Raw) -> None:
     spec = inferencegraphs.parse_lenient(graph)
     if spec is None:
         return
-    refuses_sidecar = _refuses_sidecar(labels_of(graph), annotations_of(graph))
-    caller = Caller("graph", ref_of(graph), refuses_sidecar=refuses_sidecar)
+    caller = Caller("graph", ref_of(graph))
     targets = list(inferencegraphs.iter_targets(spec))
     for host in {urls.get_host(target.serviceUrl) for target in targets if target.serviceUrl}:
         index.add_by_host(host, caller)
@@ -153,7 +148,3 @@ def _add_mapping(index: _CallerIndex, mapping: Raw) -> None:
         index.add_by_service(name, caller)
     elif (target.get("apiVersion"), target.get("kind")) == ("v1", SERVICE[1]):
         index.add_by_host(name, caller)
-
-
-def _refuses_sidecar(labels: Mapping[str, str], annotations: Mapping[str, str]) -> bool:
-    return labels.get(INJECT, annotations.get(INJECT)) == "false"

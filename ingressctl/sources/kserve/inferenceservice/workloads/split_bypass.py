@@ -8,13 +8,21 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from ingressctl.api.formats.mappings import get_text
 from ingressctl.api.kserve.inferenceservices import InferenceService
 from ingressctl.api.records import replace
-from ingressctl.api.refs import Ref
+from ingressctl.api.refs import Ref, annotations_of, labels_of
+from ingressctl.api.switches import Switch
+from ingressctl.core.installed import format_suggestion, list_capable
+from ingressctl.core.kinds import DEPLOYMENT
 from ingressctl.core.model import MESH, Host, HostGroup, Route
-from ingressctl.core.provider import InClusterSplit, get_traits
+from ingressctl.core.results.outcome import Finding
+from ingressctl.core.route_format import has_service_reference
+from ingressctl.core.routing import mesh_proxies
 from ingressctl.core.snapshot import Reader
+from ingressctl.core.status import conditions, workload_progress
 from ingressctl.core.values import Value
+from ingressctl.finding_codes import codes
 from ingressctl.sources.kserve.common import (
     configuration,
     domain_templates,
@@ -22,10 +30,14 @@ from ingressctl.sources.kserve.common import (
     visibility,
 )
 from ingressctl.sources.kserve.inferenceservice import in_cluster, service_ports
-from ingressctl.sources.kserve.inferenceservice.workloads import callers
+from ingressctl.sources.kserve.inferenceservice.in_cluster import Split
+from ingressctl.sources.kserve.inferenceservice.workloads import caller_edits, callers
 from ingressctl.sources.kserve.inferenceservice.workloads.callers import Caller
 
 TRANSFORMER = "the transformer"
+MOVING = "CallersMoving"
+"""The reason of the condition CanaryBypassed while the callers move to a new alias."""
+_ALL_CALLERS = "all callers of this cluster-local service"
 
 
 class Bypass(Value, frozen=True):
@@ -35,97 +47,229 @@ class Bypass(Value, frozen=True):
     remedy: str
     ref: Ref | None = None
     """The object that makes the calls, if it is known."""
+    command: str = ""
+    """The command that applies the remedy, if there is one."""
+
+    @property
+    def help(self) -> str:
+        """The remedy with its command."""
+        return f"{self.remedy}, with `{self.command}`" if self.command else self.remedy
+
+    def to_finding(self, service: InferenceService) -> Finding:
+        """Return the warning for the service whose split is bypassed."""
+        is_transformer = self.caller == TRANSFORMER
+        return Finding.of(
+            codes.CANARY_BEHIND_TRANSFORMER
+            if is_transformer
+            else codes.CANARIES_BYPASSED_IN_CLUSTER,
+            *dict.fromkeys((service.ref, self.ref or service.ref)),
+            path="spec.canary",
+            caller=self.caller,
+            remedy=self.help,
+        )
 
 
 def is_bypassed(service: InferenceService, reader: Reader) -> bool:
     """Return whether known traffic avoids a Standard-mode service's split. Raises ConfigError."""
     names = provider_moves.list_in_use("Standard", configuration.load_ingress(reader), reader)
-    providers = filter(None, map(reader.providers.get, names))
-    if any("weights" not in provider.capabilities for provider in providers):
+    if any(_lacks_weights(name, reader) for name in names):
         return True
-    return any(find_bypasses(service, reader))
+    return any(find_bypasses(service, reader)) or is_moving(service, reader)
+
+
+def find_total_bypass(service: InferenceService, reader: Reader) -> Bypass | None:
+    """Return the cause if no known caller can reach a canary. Raises ConfigError."""
+    provider, *_ = provider_moves.list_in_use(
+        "Standard", configuration.load_ingress(reader), reader
+    )
+    if _lacks_weights(provider, reader):
+        remedy = f"provider {provider} has no weights; {format_suggestion(list_capable('weights'))}"
+        return Bypass("all callers", remedy)
+    bypasses = list(find_bypasses(service, reader))
+    if any(callers.list_callers(service, in_cluster.get_route_name(service), reader)):
+        return None
+    for bypass in bypasses:
+        if bypass.caller in (TRANSFORMER, _ALL_CALLERS):
+            return bypass
+    # KServe's address leads to the stable pods, so only the known callers could use the alias.
+    if _has_only_kserves_address(service, reader):
+        known = {caller.ref for caller in _list_callers(service, reader)}
+        if known and known <= {bypass.ref for bypass in bypasses}:
+            return bypasses[0]
+    return None
 
 
 def find_bypasses(service: InferenceService, reader: Reader) -> Iterator[Bypass]:
     """Yield the in-cluster callers that avoid the split. Raises ConfigError."""
-    mechanism = in_cluster.select_mechanism(service, reader)
-    missing = _check_route(service, mechanism, reader)
-    if missing and service.spec.transformer is None and _is_cluster_local(service, reader):
-        yield Bypass("all callers of this cluster-local service", missing)
+    split = in_cluster.select(service, reader)
+    is_private = service.spec.transformer is None and _is_cluster_local(service, reader)
+    if is_private and not is_address_split(service, reader):
+        yield Bypass(_ALL_CALLERS, describe_remedy(service, reader))
         return
-    for caller in callers.list_callers(service, service.object_name("predictor"), reader):
-        if caller.kind == "explainer":  # it explains the stable model
-            continue
-        if caller.kind == "mapping":
-            remedy = _check_mapping(caller, service, missing, reader)
-        else:
-            remedy = missing or _check_caller(caller, service, mechanism, reader)
-        if remedy:
-            yield Bypass(str(caller), remedy, caller.ref)
+    known = list(_list_callers(service, reader))
+    for caller in known:
+        if bypass := _check_caller(caller, service, split, reader):
+            yield bypass
+    alias = in_cluster.get_route_name(service)
+    is_announced = in_cluster.is_requested(service) or any(
+        callers.list_callers(service, alias, reader)
+    )
+    if _has_only_kserves_address(service, reader) and not (known or is_announced):
+        url = f"http://{domain_templates.format_internal_host(service, alias, reader)}"
+        yield Bypass(
+            "the clients of KServe's status.address",
+            f"have them call {url}, and confirm that with the annotation "
+            f'{in_cluster.ANNOTATION}: "true"',
+        )
 
 
 def check_transformer(service: InferenceService, reader: Reader) -> str:
-    """Return the fix if the transformer avoids the split, otherwise "". Raises ConfigError.
+    """Return the fix if the transformer would avoid a canary, otherwise "". Raises ConfigError."""
+    # A plan is checked before its first canary exists.
+    expected = service if service.knows_canaries else _with_canary(service)
+    found = (item for item in find_bypasses(expected, reader) if item.caller == TRANSFORMER)
+    return next((bypass.help for bypass in found), "")
 
-    A mesh route that has not been accepted yet does not count, because Ready waits for it.
-    """
-    mechanism = in_cluster.select_mechanism(service, reader)
-    for caller in callers.list_callers(service, service.object_name("predictor"), reader):
-        if caller.kind != "transformer":
-            continue
-        if mechanism:
-            return _check_caller(caller, service, mechanism, reader)
-        return _check_route(service, mechanism, reader)
-    return ""
+
+def is_explainer_stable(service: InferenceService, reader: Reader) -> bool:
+    """Return whether the service has an explainer that calls only the stable predictor."""
+    found = callers.list_callers(service, service.object_name("predictor"), reader)
+    explainer = next((caller for caller in found if caller.kind == "explainer"), None)
+    split = in_cluster.select(service, reader)
+    return explainer is not None and not _is_meshed(service, split, explainer, reader)
+
+
+def is_address_split(service: InferenceService, reader: Reader) -> bool:
+    """Return whether the calls of the address that ingressctl publishes are split."""
+    split = in_cluster.select(service, reader)
+    return split.gateway is not None or _is_meshed(service, split, None, reader)
+
+
+def is_moving(service: InferenceService, reader: Reader) -> bool:
+    """Return whether the controller has yet to move the transformer or the address to the alias."""
+    if not (reader.snapshot.is_live and "workloads" in reader.settings.write):
+        return False
+    alias, component = in_cluster.get_route_name(service), service.entry
+    if component == "predictor":
+        address = get_text(service.status, "address", "url").partition("://")[2]
+        has_alias = in_cluster.select(service, reader).gateway is not None
+        return has_alias and bool(address) and not has_service_reference(address, alias)
+    is_given = any(
+        item.kind == component and item.host for item in callers.list_components(service)
+    )
+    stored = reader.get(Ref(*DEPLOYMENT, service.namespace, service.object_name(component)))
+    if (
+        is_given
+        or not stored
+        or in_cluster.resolve_service_name(service, component, "", reader) == ""
+    ):
+        return False
+    if not has_service_reference(stored.get("spec"), alias):
+        return True
+    reported = conditions.get_condition(service.status, conditions.CANARY_BYPASSED)
+    return reported.get("reason") == MOVING and workload_progress.may_serve_earlier_template(stored)
+
+
+def describe_remedy(service: InferenceService, reader: Reader) -> str:
+    """Return how a service without an alias gets one, or else how its calls can be split."""
+    if in_cluster.get_setting(service) == "false":
+        return f"remove the annotation {in_cluster.ANNOTATION}"
+    obstacle = in_cluster.select(service, reader).obstacle
+    if obstacle is None and not reader.settings.controller.routes.splits_in_cluster_calls:
+        return "install ingressctl beside KServe, or use Knative mode"
+    if obstacle is None:
+        return f"enable the compatibility switch {Switch.SPLIT_IN_CLUSTER.label}"
+    return f"{obstacle.reason}; {obstacle.remedy}{describe_mesh(service, reader)}"
+
+
+def describe_mesh(service: InferenceService, reader: Reader) -> str:
+    """Return a clause on how the mesh could split the calls, if the namespace is in one."""
+    namespace = mesh_proxies.get_namespace(service.namespace, reader)
+    mode = mesh_proxies.get_istio_mode(namespace, {}, {})
+    if mode not in ("sidecar", "ambient"):
+        return ""
+    if obstacle := in_cluster.check_mesh(service, reader):
+        return f"; or {obstacle.remedy}, because {obstacle.reason}" if obstacle.remedy else ""
+    if not in_cluster.applies_mesh_routes(service, {}, {}, reader):
+        return f"; or give the namespace a waypoint with the label {mesh_proxies.USE_WAYPOINT}"
+    return "; or give the caller a sidecar, and check that the mesh accepts the in-cluster route"
+
+
+def _with_canary(service: InferenceService) -> InferenceService:
+    return service.with_raw({**service.raw, "status": {**service.status, "canaryStatuses": []}})
+
+
+def _lacks_weights(name: str, reader: Reader) -> bool:
+    return name in reader.providers and "weights" not in reader.providers[name].capabilities
+
+
+def _list_callers(service: InferenceService, reader: Reader) -> Iterator[Caller]:
+    """An explainer is meant to explain the stable model."""
+    found = callers.list_callers(service, service.object_name("predictor"), reader)
+    return (caller for caller in found if caller.kind != "explainer")
 
 
 def _is_cluster_local(service: InferenceService, reader: Reader) -> bool:
     return visibility.is_unexposed(service, configuration.load_ingress(reader), reader)
 
 
-def _check_route(service: InferenceService, mechanism: InClusterSplit, reader: Reader) -> str:
-    """Return the fix if there is no working in-cluster route, otherwise ""."""
-    if not mechanism:
-        obstacle = in_cluster.find_obstacle(service, reader)
-        steps = [obstacle.remedy] if obstacle else []
-        if not in_cluster.is_requested(service):
-            steps.append(f'annotate the service with {in_cluster.ANNOTATION}: "true"')
-        if not obstacle and get_traits(in_cluster.find_provider(reader)).in_cluster_split == "mesh":
-            return f"if the callers are in a service mesh, {steps[0]}; otherwise use Knative mode"
-        return ", then ".join(steps)
-    if mechanism == "mesh" and is_mesh_route_inactive(service, reader):
-        return f"check that a service mesh accepts route {in_cluster.get_route_name(service)}"
-    return ""
-
-
-def is_mesh_route_inactive(service: InferenceService, reader: Reader) -> bool:
-    """Return whether no mesh has accepted the service's in-cluster route.
-
-    An outdated status does not count, or every weight change would resize the predictor.
-    """
-    name = service.object_name("predictor")
-    host = Host(domain_templates.format_internal_host(service, name, reader), reach="local")
-    entry = replace(MESH, port=service_ports.COMMON_PORT)
-    ref = service.ref._replace(name=in_cluster.get_route_name(service))
-    route = Route(ref, service.owner, (HostGroup((host,), (entry,), ()),))
-    provider = in_cluster.find_provider(reader)
-    return provider is None or provider.readiness(route, reads=reader).ready is False
+def _has_only_kserves_address(service: InferenceService, reader: Reader) -> bool:
+    """Return whether a private service's status.address is KServe's, and nothing splits it."""
+    if not reader.settings.controller.shares_status or service.spec.transformer is not None:
+        return False
+    split = in_cluster.select(service, reader)
+    return _is_cluster_local(service, reader) and not _is_meshed(service, split, None, reader)
 
 
 def _check_caller(
-    caller: Caller, service: InferenceService, mechanism: InClusterSplit, reader: Reader
-) -> str:
-    """Return the fix if the caller does not use the in-cluster route, otherwise ""."""
-    if mechanism == "mesh":
-        return f"enable {callers.INJECT} for {caller}" if caller.refuses_sidecar else ""
-    if not caller.host and "workloads" in reader.settings.write:
-        return ""
-    field = "--predictor_host" if caller.is_component else "the host of serviceUrl"
-    return f"set {field} to {in_cluster.get_route_name(service)}.{service.namespace}"
+    caller: Caller, service: InferenceService, split: Split, reader: Reader
+) -> Bypass | None:
+    if _is_meshed(service, split, caller, reader):
+        return None
+    if split.gateway is None:
+        return Bypass(str(caller), describe_remedy(service, reader), caller.ref)
+    if (
+        caller.is_component
+        and split.has_mesh_route
+        and in_cluster.has_proxy(service, caller.kind, reader)
+    ):
+        name = in_cluster.get_mesh_route_name(service, has_alias=True)
+        return Bypass(str(caller), f"check that the mesh accepts route {name}", caller.ref)
+    settings = reader.settings
+    follows_address = "workloads" in settings.write or (
+        caller.kind == "mapping" and settings.replaces_serving
+    )
+    if follows_address and not caller.host:
+        return None
+    remedy, command = caller_edits.describe(caller, service, reader)
+    return Bypass(str(caller), remedy, caller.ref, command)
 
 
-def _check_mapping(caller: Caller, service: InferenceService, missing: str, reader: Reader) -> str:
-    """Return the fix if a DomainMapping avoids the split. No mesh splits a gateway's requests."""
-    if get_traits(in_cluster.find_provider(reader)).in_cluster_split != "gateway":
-        return "serve the domain through ingress.additionalIngressDomains, or use Knative mode"
-    return missing or (f"set spec.ref to InferenceService {service.name}" if caller.host else "")
+def _is_meshed(
+    service: InferenceService, split: Split, caller: Caller | None, reader: Reader
+) -> bool:
+    """Return whether the mesh's route splits a caller's requests. None is any pod beside it."""
+    if not split.has_mesh_route or (caller and caller.kind == "mapping"):
+        return False  # no mesh splits a gateway's requests
+    if caller and caller.is_component:
+        has_proxy = in_cluster.has_proxy(service, caller.kind, reader)
+    else:
+        graph = (reader.get(caller.ref) if caller else None) or {}
+        metadata = labels_of(graph), annotations_of(graph)
+        has_proxy = in_cluster.applies_mesh_routes(service, *metadata, reader)
+    return has_proxy and not _is_mesh_route_refused(service, split, reader)
+
+
+def _is_mesh_route_refused(service: InferenceService, split: Split, reader: Reader) -> bool:
+    """An outdated status does not count, or every weight change would resize the predictor."""
+    name = service.object_name("predictor")
+    host = Host(domain_templates.format_internal_host(service, name, reader), reach="local")
+    entry = replace(MESH, port=service_ports.COMMON_PORT)
+    own = in_cluster.get_mesh_route_name(service, has_alias=split.gateway is not None)
+    provider = in_cluster.find_provider(reader)
+    if provider is None or not reader.exists(Ref(*provider.kinds[0], service.namespace, own)):
+        return False
+    route = Route(
+        service.ref._replace(name=own), service.owner, (HostGroup((host,), (entry,), ()),)
+    )
+    return provider.readiness(route, reads=reader).ready is False

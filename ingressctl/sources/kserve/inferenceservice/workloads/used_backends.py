@@ -93,11 +93,15 @@ def keep_called_tags(scope: ServiceScope, child: Child, now: datetime) -> Child:
 
 
 def is_alias_used(scope: ServiceScope, now: datetime) -> bool:
-    """Return whether a caller still needs the alias of an in-cluster split that was removed."""
-    alias = in_cluster.get_alias_ref(scope.service)
-    if in_cluster.ANNOTATION in scope.service.annotations or not scope.reader.exists(alias):
+    """Return whether a caller needs the alias, although the controller gives it to none."""
+    service, reader = scope.service, scope.reader
+    if in_cluster.select(service, reader).gateway:
         return False
-    return bool(_select_used(scope, {alias.name: _StaleService("predictor", is_default=True)}, now))
+    alias = in_cluster.get_alias_ref(service)
+    if any(callers.list_callers(service, alias.name, reader)):
+        return True
+    stale = {alias.name: _StaleService("predictor", is_default=True)}
+    return reader.exists(alias) and bool(_select_used(scope, stale, now))
 
 
 def has_timed_out(scope: ServiceScope, now: datetime) -> bool:

@@ -136,10 +136,10 @@ def _check_split(scope: ServiceScope, outcome: Outcome, *, is_split: bool) -> Wa
     if outcome.routes and not _has_weights(scope, outcome):
         subject = f"a provider that supports weights, which {outcome.provider} does not"
         return Wait(Reason.CONFIGURATION, subject)
-    if is_split and "routes" in scope.reader.settings.write:
+    bypass = split_bypass.find_total_bypass(scope.service, scope.reader)
+    if is_split and bypass is None and "routes" in scope.reader.settings.write:
         return None
-    bypass = next(split_bypass.find_bypasses(scope.service, scope.reader), None)
-    advice = f": {bypass.remedy}" if bypass and not outcome.routes else ""
+    advice = f": {bypass.remedy}" if bypass else ""
     return Wait(Reason.GATEWAY, f"a route that splits traffic to the canary{advice}")
 
 

@@ -4,6 +4,7 @@ from urllib.parse import urlsplit
 
 from ingressctl.api.refs import Ref
 from ingressctl.cli import plugins
+from ingressctl.core.status import conditions
 from ingressctl.core.table import Request
 from ingressctl.plan.checks import runner
 from ingressctl.plan.explain import tracer
@@ -21,17 +22,27 @@ SPLIT = {STABLE: 0.8, CANARY: 0.2}
 
 
 class InCluster(Simulation):
-    def __init__(self, provider, *, split="true", private=True, compat="better", **spec):
+    def __init__(self, provider, *, split=None, private=True, compat="better", **spec):
         obj = service(**{"predictor": {**MODEL, "minReplicas": 5}, "canary": canaries(20), **spec})
         if split:
             obj["metadata"]["annotations"][ANNOTATION] = split
         if private:
             obj["metadata"]["labels"] = {"networking.kserve.io/visibility": "cluster-local"}
-        super().__init__(obj, provider, compat, localGatewayService=GATEWAY)
+        super().__init__(
+            obj, provider, compat, localGateway="gateways/local", localGatewayService=GATEWAY
+        )
 
     def add(self, obj):
         self.snapshot = self.snapshot.overlay([obj])
         self.reconcile()
+
+    def label_namespace(self, labels):
+        metadata = {"name": "team-a", "labels": labels}
+        self.add({"apiVersion": "v1", "kind": "Namespace", "metadata": metadata})
+
+    @property
+    def bypass(self):
+        return conditions.get_condition(self.status, conditions.CANARY_BYPASSED)
 
     def annotate(self, value, key=ANNOTATION):
         self.patch({"metadata": {"annotations": {key: value}}})
@@ -52,7 +63,9 @@ class InCluster(Simulation):
     def shares(self, url=None, headers=None):
         """Return what `explain --via mesh` predicts, by default for status.address."""
         parts = urlsplit(url or self.status["address"]["url"])
-        request = Request("GET", parts.netloc, "/", headers or {}, port=parts.port or 0)
+        request = Request(
+            "GET", parts.netloc, parts.path or "/", headers or {}, port=parts.port or 0
+        )
         tables = (table_reader.read_resources(snapshot.build_resources(self.xds)),)
         answer = tracer.explain(
             request, self.snapshot, self.settings, via="mesh", carried=tables if self.xds else ()

@@ -161,7 +161,7 @@ def test_a_private_service_waits_for_an_in_cluster_split(service):
     service.patch(metadata={"labels": {"networking.kserve.io/visibility": "cluster-local"}})
     service.settle()
     assert (service.reason, service.state.share) == ("Gateway", 0)
-    assert "annotate the service" in service.state.wait.subject
+    assert "set ingress.localGateway" in service.state.wait.subject
 
 
 def test_a_stable_model_that_is_scaled_to_zero_is_not_down(service):

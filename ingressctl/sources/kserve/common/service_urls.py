@@ -54,10 +54,11 @@ def resolve_url(namespace: str, name: str, path: str, reader: Reader) -> str:
     if not address:
         text = f"service {name} is not ready: it has no address yet"
         raise TargetError("ServiceNotReady", text, waits=True)
-    return f"{str(address).rstrip('/')}{path or _resolve_path(obj, reader)}"
+    return f"{str(address).rstrip('/')}{path or resolve_path(obj, reader)}"
 
 
-def _resolve_path(obj: Raw, reader: Reader) -> str:
+def resolve_path(obj: Raw, reader: Reader) -> str:
+    """Return the service's inference path. Raises TargetError."""
     spec = obj.get("spec") or {}
     transformer, predictor = spec.get("transformer"), spec.get("predictor") or {}
     if transformer:

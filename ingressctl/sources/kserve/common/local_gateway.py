@@ -1,0 +1,224 @@
+"""Find the cluster-local gateway through which Standard-mode calls can be split.
+
+KServe's ConfigMap names Istio's local gateway even where Istio is absent, so its settings prove
+nothing. The gateway counts only if its objects exist, it is private, and it admits the namespace.
+Files may lack those objects, and are then taken at their word.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from functools import partial
+
+from ingressctl.api import dns
+from ingressctl.api.formats.mappings import get_list, get_mapping, list_items
+from ingressctl.api.kserve import configmaps
+from ingressctl.api.refs import Raw, Ref, ref_of
+from ingressctl.core import namespace_selectors, naming, presence
+from ingressctl.core.installed import find_traits, suggest_providers
+from ingressctl.core.kinds import CONFIG_MAP, GATEWAY, ISTIO_GATEWAY, SERVICE
+from ingressctl.core.provider import get_traits
+from ingressctl.core.route_format import parse_service
+from ingressctl.core.routing import gateway_services, knative_gateways
+from ingressctl.core.routing.service_protocols import list_ports
+from ingressctl.core.snapshot import Reader
+from ingressctl.core.values import Value
+from ingressctl.sources.kserve.common import configuration, deployment_modes
+
+PORT = 80
+_ISTIO = "istio"
+_DEFAULTS = configmaps.KSERVE_DEFAULTS["ingress"]
+_CONFIGURE = (
+    "set ingress.localGateway and ingress.localGatewayService to a gateway that has only a "
+    "ClusterIP Service"
+)
+
+
+class LocalGateway(Value, frozen=True):
+    """A gateway that only pods can reach."""
+
+    name: str
+    host: str
+    """The DNS name of its Service."""
+    provider: str
+    """The provider that writes its routes, which may not be that of the public ones."""
+
+    @property
+    def service(self) -> Ref:
+        """Its Service."""
+        return parse_service(self.host, "")
+
+
+class Obstacle(Value, frozen=True):
+    """The reason why calls are not split, and its fix."""
+
+    reason: str
+    remedy: str
+    is_exposure: bool = False
+    """Whether a route at the gateway would be public, so that a stored one must not stay."""
+
+
+def find(namespace: str, reader: Reader) -> LocalGateway | Obstacle:
+    """Return the gateway for the routes of a namespace. Raises ConfigError."""
+    return reader.derived(("local gateway", namespace), partial(_find, namespace))
+
+
+def get_target_port(service: Raw) -> object:
+    """Return the port of the pods to which port 80 of a Service leads, or None."""
+    ports = (port for port in list_ports(service) if port.get("port") == PORT)
+    return next((port.get("targetPort") or PORT for port in ports), None)
+
+
+def _find(namespace: str, reader: Reader) -> LocalGateway | Obstacle:
+    ingress = configuration.load_ingress(reader)
+    provider = deployment_modes.select_provider("Standard", ingress, reader)
+    traits = find_traits(provider, reader)
+    if not traits.in_cluster_split:
+        remedy = suggest_providers(lambda other: bool(get_traits(other).in_cluster_split))
+        return Obstacle(f"provider {provider} cannot route in-cluster traffic", remedy)
+    configured = LocalGateway(ingress.localGateway, ingress.localGatewayService, provider)
+    if traits.in_cluster_split == "gateway":
+        return _check_built_in(configured, reader) or configured
+    found = _resolve(configured, namespace, reader)
+    if isinstance(found, Obstacle):
+        others = (_resolve(item, namespace, reader) for item in _list_knatives(provider, reader))
+        return next((other for other in others if isinstance(other, LocalGateway)), found)
+    return found
+
+
+def _list_knatives(provider: str, reader: Reader) -> Iterator[LocalGateway]:
+    """Yield the local gateways of Knative's network layer whose Service exists."""
+    for name, host in knative_gateways.find(reader).local:
+        if host and reader.exists(parse_service(host, "")):
+            yield LocalGateway(name, host, provider)
+
+
+def _check_built_in(gateway: LocalGateway, reader: Reader) -> Obstacle | None:
+    """KServe's default is Istio's gateway. It only passes in input that has no configuration."""
+    settings, stock = reader.settings, str(_DEFAULTS["localGatewayService"])
+    if gateway.host in (stock, dns.move_to_cluster_domain(stock, settings.cluster_domain)):
+        if not reader.exists(Ref(*CONFIG_MAP, settings.config_namespace, configuration.NAME)):
+            return None
+        return Obstacle(
+            "ingress.localGatewayService is KServe's default, which is Istio's gateway",
+            f"change ingress.localGatewayService from Istio's {gateway.host} to "
+            "the DNS name of the built-in gateway's internal Service",
+        )
+    if not (gateway.name and gateway.host):
+        return Obstacle("the gateway's internal Service is not configured", _CONFIGURE)
+    return _check_service(gateway, reader)
+
+
+def _resolve(gateway: LocalGateway, namespace: str, reader: Reader) -> LocalGateway | Obstacle:
+    """Look for the Gateway object. Beside HTTPRoutes, Knative's Istio Gateway serves as well."""
+    if not gateway.name:
+        return Obstacle("no cluster-local gateway is configured", _CONFIGURE)
+    home, _, name = gateway.name.rpartition("/")
+    kinds = find_traits(gateway.provider, reader).gateway_kinds or (ISTIO_GATEWAY,)
+    own, of_istio = (Ref(*kind, home or namespace, name) for kind in (kinds[0], ISTIO_GATEWAY))
+    ref = own if reader.exists(own) or _ISTIO not in reader.providers else of_istio
+    if (obj := reader.get(ref)) is None:
+        is_istios_name = own != of_istio and gateway.name == _DEFAULTS["localGateway"]
+        if is_istios_name or presence.is_missing(own, reader):
+            return _describe_missing(own, reader)
+        return _check_exposure(gateway, own, reader) or _check_service(gateway, reader) or gateway
+    if ref != own:
+        gateway = LocalGateway(gateway.name, gateway.host, _ISTIO)
+    if ref.group_kind == GATEWAY and (service := gateway_services.find(ref, reader)):
+        if not service.is_private:
+            return _describe_exposure(f"{service.ref} exposes {ref}")
+        domain = reader.settings.cluster_domain
+        host = naming.internal_host(service.ref.name, service.ref.namespace, domain)
+        gateway = LocalGateway(gateway.name, host, gateway.provider)
+    return (
+        _check_exposure(gateway, ref, reader)
+        or _check_service(gateway, reader)
+        or _check_listeners(gateway, obj, namespace, reader)
+        or gateway
+    )
+
+
+def _describe_missing(ref: Ref, reader: Reader) -> Obstacle:
+    watched = reader.settings.watched_namespaces
+    if watched and ref.namespace not in watched:
+        remedy = f"add {ref.namespace} to the controller's namespaces"
+        return Obstacle(f"the controller cannot see the cluster-local gateway's {ref}", remedy)
+    return Obstacle(f"the cluster-local gateway's {ref} was not found", _CONFIGURE)
+
+
+def _describe_exposure(cause: str) -> Obstacle:
+    return Obstacle(f"the cluster-local gateway is public: {cause}", _CONFIGURE, is_exposure=True)
+
+
+def _check_exposure(gateway: LocalGateway, ref: Ref, reader: Reader) -> Obstacle | None:
+    ingress = configuration.load_ingress(reader)
+    public = (ingress.kserveIngressGateway,) if ref.group_kind == GATEWAY else ingress.gateways
+    is_shared = gateway.name in (*public, *(ingress.ingressGateways or ()))
+    return _describe_exposure(f"{ref} also serves public hosts") if is_shared else None
+
+
+def _check_service(gateway: LocalGateway, reader: Reader) -> Obstacle | None:
+    """Callers must not be sent to a name that resolves to anything but a private gateway."""
+    if not gateway.host:
+        return Obstacle("ingress.localGatewayService is not set", _CONFIGURE)
+    service = reader.get(gateway.service)
+    if service is None:
+        is_missing = presence.is_missing(gateway.service, reader)
+        return _describe_missing(gateway.service, reader) if is_missing else None
+    port = get_target_port(service)
+    if port is None:
+        return Obstacle(f"{gateway.service} has no port {PORT}", _CONFIGURE)
+    # Public and local hosts often share their pods, and only the port keeps them apart.
+    for other in reader.list(SERVICE, gateway.service.namespace):
+        targets = (item.get("targetPort") or item.get("port") for item in list_ports(other))
+        is_same = ref_of(other) == gateway.service or _may_share_pods(service, other)
+        if is_same and port in targets and not gateway_services.is_private(other):
+            return _describe_exposure(f"{ref_of(other)} exposes its port")
+    return None
+
+
+def _may_share_pods(first: Raw, second: Raw) -> bool:
+    """Compare the selectors of two Services, or of a Service and an Istio Gateway."""
+    own, other = (get_mapping(obj, "spec", "selector") for obj in (first, second))
+    return bool(own and other) and all(other.get(key, value) == value for key, value in own.items())
+
+
+def _check_listeners(
+    gateway: LocalGateway, obj: Raw, namespace: str, reader: Reader
+) -> Obstacle | None:
+    """A Gateway must take any host of the namespace over plain HTTP, at its Service's port."""
+    ref, spec = ref_of(obj), get_mapping(obj, "spec")
+    service = reader.get(gateway.service)
+    ports = (PORT, get_target_port(service)) if service else None
+    if ref.group_kind == GATEWAY:
+        listeners = list_items(spec, "listeners")
+        numbers = [item.get("port") for item in listeners if _admits(item, ref, namespace, reader)]
+    else:
+        if service and spec.get("selector") and not _may_share_pods(service, obj):
+            return Obstacle(f"{gateway.service} does not lead to {ref}", _CONFIGURE)
+        servers = (item for item in list_items(spec, "servers") if _binds(item, ref, namespace))
+        numbers = [get_mapping(item, "port").get("number") for item in servers]
+    if any(ports is None or number in ports for number in numbers):
+        return None
+    return Obstacle(
+        f"{ref} does not admit the in-cluster hosts of namespace {namespace}",
+        f"give {ref} an HTTP listener for any host, which admits routes of that namespace",
+    )
+
+
+def _admits(listener: Raw, gateway: Ref, namespace: str, reader: Reader) -> bool:
+    if listener.get("protocol") != "HTTP" or listener.get("hostname"):
+        return False
+    allowed = get_mapping(listener, "allowedRoutes", "namespaces")
+    if allowed.get("from") == "Selector":
+        return bool(namespace_selectors.match(get_mapping(allowed, "selector"), namespace, reader))
+    return allowed.get("from") == "All" or gateway.namespace == namespace
+
+
+def _binds(server: Raw, gateway: Ref, namespace: str) -> bool:
+    is_plain = str(get_mapping(server, "port").get("protocol")).upper() in ("HTTP", "HTTP2", "GRPC")
+    any_host = {"*", "*/*", f"{namespace}/*", *(["./*"] if gateway.namespace == namespace else [])}
+    redirects = get_mapping(server, "tls").get("httpsRedirect")
+    return (
+        is_plain and not redirects and any(host in any_host for host in get_list(server, "hosts"))
+    )

@@ -1,0 +1,55 @@
+"""Report the requests that a Standard-mode canary's share does not apply to.
+
+The condition exists only while it is True, since Argo CD counts every False condition as a problem.
+"""
+
+from __future__ import annotations
+
+from ingressctl.api.kserve.inferenceservices import InferenceService
+from ingressctl.api.kserve.releases import Feature
+from ingressctl.api.switches import Switch
+from ingressctl.core.snapshot import Reader
+from ingressctl.core.status.conditions import CANARY_BYPASSED
+from ingressctl.sources.kserve.inferenceservice import in_cluster
+from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
+from ingressctl.sources.kserve.inferenceservice.workloads import split_bypass
+
+_NO_CALLER = "NoCallerIsSplit"
+
+
+def report(scope: ServiceScope) -> None:
+    """Set or remove the condition. A canary that no caller reaches is listed at 0%."""
+    draft, service = scope.draft, scope.service
+    is_reported = scope.is_standard and scope.reader.is_enabled(Switch.SPLIT_IN_CLUSTER)
+    causes = list_causes(service, scope.reader) if is_reported else {}
+    if not causes:
+        draft.conditions.drop(CANARY_BYPASSED)
+        return
+    reason = next(iter(causes))
+    draft.conditions.set(CANARY_BYPASSED, "True", reason, ". Also, ".join(causes.values()))
+    is_waiting_for_transformer = reason == split_bypass.MOVING and service.entry != "predictor"
+    if (reason == _NO_CALLER or is_waiting_for_transformer) and "canaryStatuses" in draft.fields:
+        statuses = draft.fields["canaryStatuses"]
+        draft.fields["canaryStatuses"] = [{**item, "trafficPercent": 0} for item in statuses]
+
+
+def list_causes(service: InferenceService, reader: Reader) -> dict[str, str]:
+    """Return a message for each reason, with the most serious one first. Raises ConfigError."""
+    if not (service.canaries and reader.settings.controller.has(Feature.CANARY_WEIGHTS)):
+        return {}
+    if total := split_bypass.find_total_bypass(service, reader):
+        text = f"no canary gets traffic, because requests from {total.caller} are not split"
+        return {_NO_CALLER: f"{text}: {total.remedy}"}
+    causes = {}
+    if split_bypass.is_moving(service, reader):
+        alias = in_cluster.get_route_name(service)
+        causes[split_bypass.MOVING] = f"callers in the cluster have yet to move to Service {alias}"
+    if bypasses := list(split_bypass.find_bypasses(service, reader)):
+        names = ", ".join(dict.fromkeys(bypass.caller for bypass in bypasses))
+        causes["CallersNotSplit"] = f"requests from {names} reach no canary: {bypasses[0].remedy}"
+    elif service.entry == "predictor" and not split_bypass.is_address_split(service, reader):
+        remedy = split_bypass.describe_remedy(service, reader)
+        causes["AddressNotSplit"] = f"requests to status.address reach no canary: {remedy}"
+    if split_bypass.is_explainer_stable(service, reader):
+        causes["ExplainerUsesStable"] = "the explainer calls only the stable model"
+    return causes

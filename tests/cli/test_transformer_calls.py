@@ -65,6 +65,15 @@ def test_preview_and_explain_show_the_split_at_the_services_url(change, mode, se
     assert trace_call(URLS[mode], flags) == find_shift(URLS[mode], flags) == {OLD: 90, NEW: 10}
 
 
+@pytest.mark.parametrize("provider", ["istio", "envoy"])
+def test_a_first_canary_moves_the_calls_by_default(change, provider):
+    flags, url = (
+        change("Standard", f"--setup ingressctl --provider {provider}", {}),
+        URLS["Standard"],
+    )
+    assert trace_call(url, flags) == find_shift(url, flags) == {OLD: 90, NEW: 10}
+
+
 @pytest.mark.parametrize(
     "fields",
     [

@@ -24,6 +24,7 @@ TAG = {"Knative-Serving-Tag": "blue"}
 def _controller(bed):
     charts.require_helm()
     charts.make_namespaces(bed)
+    bed.kubectl("label", "namespace", "team-a", "istio-injection=enabled")
     apply(bed, config())
     values = {"providers": ["gateway_api", "istio"], "write": ["routes", "workloads"], "beside": ""}
     flags = ("--config-namespace=kserve", "--write=routes,workloads", "--settle-seconds=0")

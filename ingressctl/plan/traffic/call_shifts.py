@@ -10,7 +10,7 @@ from typing import NamedTuple
 
 from ingressctl.api.records import replace
 from ingressctl.core.model import Target, WeightedBackend
-from ingressctl.plan.routing import component_calls
+from ingressctl.plan.routing import cluster_dns, component_calls
 from ingressctl.plan.routing.gateway_topology import MESH
 from ingressctl.plan.traffic.model import Destination
 from ingressctl.plan.traffic.routing_state import RoutingState
@@ -59,7 +59,8 @@ def _resolve(backend: Target, state: RoutingState) -> Destination | None:
     if (call := component_calls.find(backend, state.reader)) is None:
         return None
     request = component_calls.build_request(call, "/", state.topology)
-    return state.resolve(request) if call.may_use_mesh or request.entry != MESH else None
+    is_direct = request.entry == MESH and not call.may_use_mesh
+    return state.resolve(request, provider=cluster_dns.PROVIDER if is_direct else "")
 
 
 def _extend(destination: Destination, state: RoutingState) -> Destination:

@@ -22,7 +22,7 @@ from ingressctl.plan.explain.checks import authorization, policy_rules
 from ingressctl.plan.explain.checks.outages import Outage, Outages
 from ingressctl.plan.explain.walker import Edge, Step, Walker
 from ingressctl.plan.manifests import ownership
-from ingressctl.plan.routing import gateway_topology, security_policies
+from ingressctl.plan.routing import cluster_dns, gateway_topology, security_policies
 from ingressctl.plan.traffic.backend_changes import BackendChanges
 from ingressctl.plan.traffic.model import Destination, Shares
 from ingressctl.providers.gateway_api.envoy_gateway import policies
@@ -183,7 +183,8 @@ class RoutingState:
         A later hop without routes for its host may just be missing from the input. It counts as an
         error only if the host is among `known_hosts`. `provider` limits the first gateway's routes.
         """
-        table = next((item for item in self._active if item.provider == provider), None)
+        tables = (*self._active, Table(cluster_dns.PROVIDER, ()))  # the last one has no routes
+        table = next((item for item in tables if item.provider == provider), None)
         if provider and table is None:
             return None
         step = self._walker.walk(request, table)

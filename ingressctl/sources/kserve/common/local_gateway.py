@@ -124,14 +124,9 @@ def _resolve(gateway: LocalGateway, namespace: str, reader: Reader) -> LocalGate
         return _check_exposure(gateway, own, reader) or _check_service(gateway, reader) or gateway
     if ref != own:
         gateway = LocalGateway(gateway.name, gateway.host, _ISTIO)
-    if ref.group_kind == GATEWAY and (service := gateway_services.find(ref, reader)):
-        if not service.is_private:
-            return _describe_exposure(f"{service.ref} exposes {ref}")
-        domain = reader.settings.cluster_domain
-        host = naming.internal_host(service.ref.name, service.ref.namespace, domain)
-        gateway = LocalGateway(gateway.name, host, gateway.provider)
     return (
         _check_exposure(gateway, ref, reader)
+        or _check_own_service(gateway, ref, reader)
         or _check_service(gateway, reader)
         or _check_listeners(gateway, obj, namespace, reader)
         or gateway
@@ -157,6 +152,21 @@ def _check_exposure(gateway: LocalGateway, ref: Ref, reader: Reader) -> Obstacle
     return _describe_exposure(f"{ref} also serves public hosts") if is_shared else None
 
 
+def _check_own_service(gateway: LocalGateway, ref: Ref, reader: Reader) -> Obstacle | None:
+    """Check the Service that an implementation of Gateway API creates for a Gateway."""
+    own = gateway_services.find(ref, reader) if ref.group_kind == GATEWAY else None
+    if own is None:
+        return None
+    if not own.is_private:
+        return _describe_exposure(f"{own.ref} exposes {ref}")
+    stored, configured = reader.get(own.ref), reader.get(gateway.service)
+    if stored is None or own.ref == gateway.service or _share_pods(stored, configured or {}):
+        return None
+    host = naming.internal_host(own.ref.name, own.ref.namespace, reader.settings.cluster_domain)
+    remedy = f"set ingress.localGatewayService to {host}"
+    return Obstacle(f"ingress.localGatewayService does not lead to {ref}", remedy)
+
+
 def _check_service(gateway: LocalGateway, reader: Reader) -> Obstacle | None:
     """Callers must not be sent to a name that resolves to anything but a private gateway."""
     if not gateway.host:
@@ -171,16 +181,17 @@ def _check_service(gateway: LocalGateway, reader: Reader) -> Obstacle | None:
     # Public and local hosts often share their pods, and only the port keeps them apart.
     for other in reader.list(SERVICE, gateway.service.namespace):
         targets = (item.get("targetPort") or item.get("port") for item in list_ports(other))
-        is_same = ref_of(other) == gateway.service or _may_share_pods(service, other)
+        is_same = ref_of(other) == gateway.service or _share_pods(service, other)
         if is_same and port in targets and not gateway_services.is_private(other):
             return _describe_exposure(f"{ref_of(other)} exposes its port")
     return None
 
 
-def _may_share_pods(first: Raw, second: Raw) -> bool:
+def _share_pods(first: Raw, second: Raw) -> bool:
     """Compare the selectors of two Services, or of a Service and an Istio Gateway."""
     own, other = (get_mapping(obj, "spec", "selector") for obj in (first, second))
-    return bool(own and other) and all(other.get(key, value) == value for key, value in own.items())
+    common = own.keys() & other.keys()
+    return bool(common) and all(own[key] == other[key] for key in common)
 
 
 def _check_listeners(
@@ -194,7 +205,7 @@ def _check_listeners(
         listeners = list_items(spec, "listeners")
         numbers = [item.get("port") for item in listeners if _admits(item, ref, namespace, reader)]
     else:
-        if service and spec.get("selector") and not _may_share_pods(service, obj):
+        if service and spec.get("selector") and not _share_pods(service, obj):
             return Obstacle(f"{gateway.service} does not lead to {ref}", _CONFIGURE)
         servers = (item for item in list_items(spec, "servers") if _binds(item, ref, namespace))
         numbers = [get_mapping(item, "port").get("number") for item in servers]

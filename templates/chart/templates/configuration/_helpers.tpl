@@ -25,6 +25,9 @@
 {{- end -}}
 {{- if .Values.knativeServing.enabled -}}
 {{- $_ := merge $ingress (include "ingressctl.serving.localGateway" . | fromYaml) -}}
+{{- else if include "ingressctl.gatewayResource.hasIstioLocal" . -}}
+{{- $local := include "ingressctl.serving.istioLocalGateway" . | fromYaml -}}
+{{- $_ := merge $ingress (dict "localGateway" (printf "%s/%s" $local.namespace $local.name) "localGatewayService" $local.service) -}}
 {{- end -}}
 {{- if .Values.tls.enabled -}}
 {{- $_ := merge $ingress (dict "urlScheme" "https") -}}

@@ -74,6 +74,12 @@ def api_gateway(**fields):
     return build("Gateway", "local", "gateways", f"{ROUTE.group}/v1", **spec)
 
 
+def owned_service(kind):
+    labels = {f"{ROUTE.group}/gateway-name": "local"}
+    service = build("Service", "made", "gateways", type=kind, selector=labels)
+    return {**service, "metadata": {**service["metadata"], "labels": labels}}
+
+
 @every_provider
 def test_a_cluster_local_service_is_split_by_default(provider):
     cluster = InCluster(provider)
@@ -282,6 +288,12 @@ ANY_NAMESPACE = {"allowedRoutes": {"namespaces": {"from": "All"}}}
         ("istio", [istio_gateway(number=8443), gateway_service()], "does not admit"),
         ("istio", [istio_gateway(app="other"), gateway_service()], "does not lead"),
         ("gateway_api", [api_gateway(**ANY_NAMESPACE)], ""),
+        ("gateway_api", [api_gateway(**ANY_NAMESPACE), owned_service("NodePort")], "is public"),
+        (
+            "gateway_api",
+            [api_gateway(**ANY_NAMESPACE), owned_service("ClusterIP")],
+            "made.gateways",
+        ),
         ("gateway_api", [api_gateway()], "does not admit"),
         ("gateway_api", [api_gateway(hostname="*.example.com", **ANY_NAMESPACE)], "does not admit"),
         ("gateway_api", [config(**KSERVE_DEFAULTS["ingress"])], "was not found"),

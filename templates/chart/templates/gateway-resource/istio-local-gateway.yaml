@@ -1,6 +1,6 @@
 {{- /* Cluster-local hosts use a port of Istio's gateway pods that only a ClusterIP Service exposes. */}}
 {{- include "ingressctl.applyDefaults" . }}
-{{- if and .Values.knativeServing.enabled (include "ingressctl.gatewayResource.has" (list . "istio")) }}
+{{- if include "ingressctl.gatewayResource.hasIstioLocal" . }}
 {{- $local := include "ingressctl.serving.istioLocalGateway" . | fromYaml }}
 {{- $labels := include "ingressctl.labels" (dict "root" . "component" "gateway-resource") }}
 {{- $selector := .Values.gatewayResource.selector | default (dict "istio" "ingressgateway") | toJson }}

@@ -3,7 +3,7 @@
 Unlike `tests.worlds`, this varies every setting and annotation that shapes a route, and simulates
 workloads and Knative Serving too. The objects are meant for a gateway's own validation.
 
-Every value of an ordinary configuration can be expressed by both providers. Half of the seeds also
+Every value of an ordinary configuration can be expressed by each provider. Half of the seeds also
 draw values that some gateway cannot take, for which an owner may get a finding instead of routes.
 """
 
@@ -24,11 +24,15 @@ from tests import worlds
 
 NAMESPACES = (*worlds.NAMESPACES, "2024")
 NAMES = ("iris", "x", "grpc-bert", "tcp-flows-2", "a-predictor", "n" * 37)
-GROUPS = {"istio": "networking.istio.io", "gateway_api": "gateway.networking.k8s.io"}
+GROUPS = {
+    "istio": "networking.istio.io",
+    "gateway_api": "gateway.networking.k8s.io",
+    "contour": "projectcontour.io",
+}
 """The API group of each provider's objects."""
 
 _NOW = datetime(2026, 1, 1, tzinfo=UTC)
-_CLASSES = {"istio": "istio", "gateway_api": "gateway-api"}
+_CLASSES = {"istio": "istio", "gateway_api": "gateway-api", "contour": "contour"}
 _CONTAINER = {"name": "kserve-container", "image": "example.com/model:1"}
 _MODEL = {"model": {"modelFormat": {"name": "sklearn"}}}
 
@@ -127,15 +131,16 @@ def render(seed: int, provider: str) -> list[Raw]:
     simulation = simulate(seed, provider)
     errors = [error for step in simulation.steps for error in step.errors]
     assert is_odd(seed) or not errors, f"the configuration of seed {seed} is not valid: {errors}"
-    return list_generated(simulation, provider)
+    return list_generated(simulation, seed, provider)
 
 
-def list_generated(simulation: engine.Simulation, provider: str) -> list[Raw]:
-    """Return the objects of the provider's API group that have an owner."""
+def list_generated(simulation: engine.Simulation, seed: int, provider: str) -> list[Raw]:
+    """Return the objects of the provider's API group that were not given."""
+    given = set(map(ref_of, generate(seed, provider)))
     return [
         _strip_server_fields(obj)
         for obj in simulation.snapshot
-        if ref_of(obj).group == GROUPS[provider] and obj["metadata"].get("ownerReferences")
+        if ref_of(obj).group == GROUPS[provider] and ref_of(obj) not in given
     ]
 
 

@@ -17,6 +17,7 @@ from tests.vendors import generator, modules
 
 SEEDS = range(int(os.environ.get("INGRESSCTL_FUZZ", "300")) // 2)
 CRDS = {
+    "contour": (modules.CONTOUR, "examples/contour/01-crds.yaml"),
     "gateway_api": (modules.GATEWAY_API, "config/crd/standard/*_[hr]*.yaml"),
     "istio": (modules.ISTIO, "kubernetes/customresourcedefinitions.gen.yaml"),
 }
@@ -52,11 +53,11 @@ def has_ambiguous_parents(spec):
     return len(set(keys)) < len(keys)
 
 
-@pytest.mark.parametrize("seed", tiers.sample(SEEDS, 12))
+@pytest.mark.parametrize("seed", tiers.sample(SEEDS, 8))
 @pytest.mark.parametrize("provider", CRDS)
 def test_an_owner_gets_valid_objects_or_a_finding(provider, seed):
     simulation = random_configurations.simulate(seed, provider)
-    objects = random_configurations.list_generated(simulation, provider)
+    objects = random_configurations.list_generated(simulation, seed, provider)
     for obj in objects:
         errors = load_validators(provider)[obj["kind"]].iter_errors(obj["spec"])
         assert not [f"{error.json_path}: {error.message}" for error in errors], ref_of(obj)

@@ -19,6 +19,7 @@ FETCH_SECONDS = 300
 
 ARGO_CD = "github.com/argoproj/argo-cd/v3@v3.4.19"
 GATEWAY_API = "sigs.k8s.io/gateway-api@v1.6.3"
+OLDEST_GATEWAY_API = "sigs.k8s.io/gateway-api@v1.4.1"
 ISTIO_API = "istio.io/api@v1.32.0"
 OPENSHIFT_API = "github.com/openshift/api@v0.0.0-20260501191448-a49973eaef53"
 PROMETHEUS_OPERATOR = "github.com/prometheus-operator/prometheus-operator@v0.85.0"
@@ -37,7 +38,7 @@ KNATIVE_CACHING = "knative.dev/caching@v0.0.0-20260120130310-f1fc03b7f5ee"
 ALL = (
     *(GATEWAY_API, ISTIO, ISTIO_API, OPENSHIFT_API, TRAEFIK, ENVOY_GATEWAY, PROMETHEUS_OPERATOR),
     *(CONTOUR, KNATIVE_SERVING, KNATIVE_NETWORKING, KNATIVE_CACHING, INFERENCE_EXTENSION),
-    ARGO_CD,
+    *(ARGO_CD, OLDEST_GATEWAY_API),
 )
 
 

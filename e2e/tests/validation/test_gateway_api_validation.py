@@ -1,6 +1,7 @@
 """The Gateway API's CRDs accept what ingressctl generates, and reject what `check` rejects."""
 
 import json
+import os
 
 import pytest
 
@@ -12,7 +13,8 @@ from e2e.pods import objects
 from tests import random_configurations
 
 PARTS = (beds.CRDS,)
-SEEDS, BATCH = 60, 20
+SEEDS = int(os.environ.get("INGRESSCTL_CONFIGURATIONS", "120"))
+BATCH = 20
 GROUP, EXPERIMENTAL = "gateway.networking.k8s.io", "experimental.example.com"
 
 

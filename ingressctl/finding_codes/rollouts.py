@@ -728,8 +728,7 @@ Example: A bad canary was set to 0%. The next commit fixes the model and removes
 `canaryTrafficPercent`, so the bad revision gets 100% while the fix starts.
 
 Fix: Keep `canaryTrafficPercent` at 0 until the new revision is ready, and raise it in a second
-change. This is not needed if ingressctl writes the routes or the workloads under `--compat
-better`.
+change. This is not needed if ingressctl's controller runs under `--compat better`.
 """
 
 GRACE_PERIOD_CUTS_REQUESTS = define(

@@ -163,6 +163,6 @@ def test_an_unsafe_revert_is_reported_against_files(tmp_path, command, before, a
         (tmp_path / name).mkdir()
         (tmp_path / name / "m.yaml").write_text(yaml.safe_dump(build_service(*version)))
     files = ("-f", tmp_path / "after", "--against", tmp_path / "before")
-    for setup in ("kserve", "beside"):  # beside KServe, the webhook holds the traffic
+    for setup in ("kserve", "beside", "rollouts"):  # beside KServe, the webhook holds the traffic
         done = run(command, *files, "--setup", setup)
         assert ("IC7290" in done.out + done.err) == (is_reported and setup == "kserve")

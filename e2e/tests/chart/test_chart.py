@@ -114,6 +114,10 @@ def test_the_default_webhooks_block_nothing_while_they_are_down() -> None:
     assert set(webhooks.values()) == {"Ignore"}
 
 
+def test_a_release_for_rollouts_also_holds_the_reverts_that_have_no_plan() -> None:
+    assert list_webhooks(charts.SETS["rollouts"])["/mutate-traffic", "services"] == "Ignore"
+
+
 def test_workloads_get_the_pod_webhook() -> None:
     assert list_webhooks(charts.SETS["workloads"])["/mutate-pods", "pods"] == "Fail"
 

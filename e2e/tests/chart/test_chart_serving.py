@@ -105,9 +105,10 @@ def test_on_gateway_api_the_charts_gateway_is_only_the_public_one():
 def test_beside_kserve_only_knatives_kinds_are_mutated_and_no_config_map_is_written():
     objects = charts.render(charts.SETS["serving beside kserve"])
     mutating = charts.find_object(objects, "MutatingWebhookConfiguration", "ingressctl-ingressctl")
-    (webhook,) = mutating["webhooks"]
-    assert webhook["failurePolicy"] == "Fail"
-    assert all(rule["apiGroups"][0].endswith("knative.dev") for rule in webhook["rules"])
+    serving, traffic = mutating["webhooks"]
+    assert (serving["failurePolicy"], traffic["failurePolicy"]) == ("Fail", "Ignore")
+    rules = (*serving["rules"], *traffic["rules"])
+    assert all(rule["apiGroups"][0].endswith("knative.dev") for rule in rules)
     namespaces = {obj["metadata"]["namespace"] for obj in objects if obj["kind"] == "ConfigMap"}
     assert "knative-serving" not in namespaces
 

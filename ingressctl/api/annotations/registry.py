@@ -270,6 +270,7 @@ ANNOTATIONS = (
         example="edit-0123456789",
         description="Apply one edit that the webhook refuses",
         page="reference/admission.md#apply-a-refused-edit",
+        is_lenient=True,
     ),
     Annotation(
         key=keys.APPROVE_CHANGE,

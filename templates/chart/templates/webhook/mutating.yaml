@@ -1,7 +1,7 @@
 {{- $isEnabled := include "ingressctl.webhook.enabled" . }}
 {{- $isBeside := eq .Values.beside "kserve" }}
-{{- $holdsTraffic := and $isBeside (has "routes" .Values.write) .Values.knative.enabled }}
-{{- if and $isEnabled (or (not $isBeside) $holdsTraffic .Values.knativeServing.enabled (has "rollouts" .Values.write)) }}
+{{- $holdsTraffic := and $isBeside .Values.knative.enabled }}
+{{- if and $isEnabled (or (not $isBeside) $holdsTraffic .Values.knativeServing.enabled) }}
 apiVersion: admissionregistration.k8s.io/v1
 kind: MutatingWebhookConfiguration
 metadata:

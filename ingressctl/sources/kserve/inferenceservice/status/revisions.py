@@ -80,6 +80,8 @@ def holds_traffic(reader: Reader) -> bool:
     Beside KServe, its webhook does so.
     """
     controller = reader.settings.controller
+    if controller.drives_revisions:  # such a release need not have routes, or their switches
+        return True
     can_hold = controller.workloads.hands_over_traffic or controller.shares_admission
     return reader.is_enabled(Switch.SKIP_ROLLED_BACK_REVISION) and can_hold
 

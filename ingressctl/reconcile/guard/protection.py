@@ -159,7 +159,10 @@ class Protector:
     ) -> Protection | None:
         """Keep routes from a gateway that is missing, or that Knative's held hosts are not at."""
         reader = Reader(self._cache, self._settings, providers=self._providers)
-        added = gateways.list_used(step, reader) - gateways.list_used(old, reader)
+        before, after = gateways.list_used(old, reader), gateways.list_used(step, reader)
+        if before <= after:
+            return None  # a further gateway takes nothing from the working ones
+        added = after - before
         missing = added & gateways.select_missing(self._added, reader)
         is_leaving = bool(added) and not self._keeps_local_gateway and self._uses_knative(obj)
         is_repair = bool(gateways.select_missing(self._dropped, reader))

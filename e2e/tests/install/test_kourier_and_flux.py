@@ -121,6 +121,22 @@ def describe(service):
     return plan, service["spec"]["predictor"]["model"]["storageUri"]
 
 
+def test_flux_prunes_no_crd(bed, shell):
+    """The CRD gets another group, because KServe owns the real one here."""
+    text = (terminal.ROOT / "crds" / "serving.kserve.io_inferencegraphs.yaml").read_text()
+    crd = yaml.safe_load(text.replace("serving.kserve.io", "example.com"))
+    later = {"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": "later"}}
+    shell.run("kubectl create namespace pruned")
+    with flux.run(bed) as repository:
+        repository.deploy("pruned", {"interval": "1h"})
+        for manifest in (crd, later):
+            repository.push(manifest)
+            poll.until(READY, lambda: repository.read_verdict() == READY, seconds=120, interval=1)
+        shell.run(f"kubectl delete kustomization {flux.NAME} -n pruned")
+    assert shell.run("kubectl get configmap later -n pruned --ignore-not-found") == ""
+    assert "Terminating" not in shell.run("kubectl get crd inferencegraphs.example.com -o=yaml")
+
+
 def test_flux_shows_a_rollback_and_keeps_an_abort(bed, shell):
     with flux.run(bed) as repository:
         team = FluxTeam(shell, repository)

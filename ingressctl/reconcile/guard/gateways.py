@@ -34,13 +34,14 @@ def select_missing(names: Names, reader: Reader) -> set[str]:
     return {name for name, refs in names.items() if not any(map(reader.exists, refs))}
 
 
-def list_used(step: ReconcileResult, reader: Reader) -> set[str]:
-    """Return the gateways that the desired routes attach to, and the hosts that they forward to."""
-    used = {address.gateway for address in addresses.list_desired(step, reader)}
+def list_used(step: ReconcileResult, reader: Reader) -> set[tuple[str, str]]:
+    """Return each name that the desired routes depend on, with the role that it has for them."""
+    used = {("parent", address.gateway) for address in addresses.list_desired(step, reader)}
     for route in step.outcome.routes:
         rules = (rule for group in route.groups for rule in group.rules)
         targets = (backend.target for rule in rules for backend in rule.splits)
-        used |= {route.alias, *(target.host for target in targets if isinstance(target, External))}
+        used |= {("backend", target.host) for target in targets if isinstance(target, External)}
+        used.add(("alias", route.alias))
     return used
 
 

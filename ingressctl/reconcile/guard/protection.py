@@ -162,7 +162,7 @@ class Protector:
         before, after = gateways.list_used(old, reader), gateways.list_used(step, reader)
         if before <= after:
             return None  # a further gateway takes nothing from the working ones
-        added = after - before
+        added = {name for _, name in after - before}
         missing = added & gateways.select_missing(self._added, reader)
         is_leaving = bool(added) and not self._keeps_local_gateway and self._uses_knative(obj)
         is_repair = bool(gateways.select_missing(self._dropped, reader))

@@ -60,7 +60,7 @@ def _lacks_class(route: Ref, reader: Reader) -> bool:
 
 def _iter_rivals(table: Table, request: Request, rule: TableRule, reader: Reader) -> Iterator[str]:
     """Yield the later rules that the gateway may prefer. A generated route orders its own rules."""
-    selected = next(table.candidates(request), None)
+    selected = next(table.candidates(request), None) if match_order.is_regex_rule(rule) else None
     for other in table.narrow(selected[1], request) if selected else ():
         is_open = match_order.is_assumed(rule, other, request.entry, reader)
         if not is_open or other.splits == rule.splits:

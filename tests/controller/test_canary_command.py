@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import copy
 import json
 import signal
 import sys
@@ -61,6 +62,23 @@ async def test_wait_ends_when_the_route_has_the_new_weights(server, kubeconfig, 
     assert (await cli("canary m promote")).code == 0
     spec = server.get(SERVICE, "m")["spec"]
     assert (spec.get("canary"), spec["predictor"]["model"]["storageUri"]) == (None, "s3://2")
+
+
+async def test_a_canary_that_no_caller_reaches_is_shown_at_0_and_not_promoted(
+    server, kubeconfig, cli
+):
+    service = copy.deepcopy(server.get(SERVICE, "m"))
+    service["spec"]["transformer"] = {"containers": [{"name": "kserve-container", "image": "t"}]}
+    server.put(service)
+    async with running_replica(kubeconfig):
+        await eventually("the status", lambda: "CanaryBypassed" in str(server.get(SERVICE, "m")))
+    variant = json.loads((await cli("canary m -o json")).out)["variants"][1]
+    assert (variant["desired"], variant["configured"]) == (10, 0)
+    assert "no canary gets traffic" in (await cli("canary m")).out
+    refusal = await cli("canary m promote")
+    assert (refusal.code, get_weight(server)) == (2, 10)
+    assert (await cli(refusal.err.split("`")[1].removeprefix("ingressctl"))).code == 0
+    assert (await cli("canary m promote")).code == 0
 
 
 @pytest.mark.slow

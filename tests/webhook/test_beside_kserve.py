@@ -50,3 +50,17 @@ async def test_a_rename_is_refused_unless_the_deployment_has_no_pod(server, besi
         server.put({**deployment, "status": {"availableReplicas": pods}})
         response = await beside.review("/validate", new, old)
         assert ("IC7401" in str(response), response["allowed"]) == (bool(pods), not pods)
+
+
+async def test_a_share_that_no_caller_reaches_is_refused(beside):
+    def build(percent):
+        obj = service()
+        obj["metadata"]["uid"] = "uid-iris"
+        obj["spec"]["transformer"] = {"containers": [{"name": "kserve-container", "image": "t"}]}
+        predictor = {"name": "blue", "sklearn": {"storageUri": "s3://m/2"}}
+        obj["spec"]["canary"] = [{"trafficPercent": percent, "predictor": predictor}]
+        return obj
+
+    raised = await beside.review("/validate", build(30), build(10))
+    assert ("IC3204" in str(raised), raised["allowed"]) == (True, False)
+    assert (await beside.review("/validate", build(0), build(10)))["allowed"]

@@ -188,7 +188,7 @@ def _list_standard_shares(
     running = handover.iter_predictor_names(snapshot.owned(service.owner))
     others = [name for name in running if name not in desired]
     served = _compute_served_percents((*desired, *others), rows)
-    if canaries and _is_never_split(service, reader):
+    if canaries and (served or not rows) and _is_never_split(service, reader):
         served = {**dict.fromkeys(desired, 0), stable: FULL_PERCENT}
     desired |= {name: 0 for name in others if served.get(name)}
     for name, percent in desired.items():

@@ -67,7 +67,7 @@ def _require_served(service: InferenceService, name: str, request: Request, read
             raise CanaryError(
                 f"canary {name} has not served its share, because requests from {bypass.caller} "
                 "are not split",
-                f"to promote it untested, first run `{request.command} set {name}=0`; to test it, "
+                f"to promote it untested, first run `{request.command} {name}=0`; to test it, "
                 f"{bypass.help}",
             )
 

@@ -7,6 +7,7 @@ from collections.abc import Callable, Iterable, Iterator, Mapping
 from functools import partial
 from typing import Literal
 
+from ingressctl.api.formats.mappings import omit_empty
 from ingressctl.api.records import Record, replace
 from ingressctl.cli import diagnostics, options
 from ingressctl.cli.inputs.command_context import CommandContext
@@ -124,7 +125,9 @@ def _render_traffic(view: View, printer: Printer) -> None:
 
 def _render_traffic_json(view: View, printer: Printer) -> None:
     _print_problems(view, printer)
-    printer.print_json(traffic_format.to_json(view.traffic, view.findings))
+    fields = verdict.list_uncompared(view.preview, view.traffic)
+    report = traffic_format.to_json(view.traffic, view.findings)
+    printer.print_json(report | omit_empty(notCompared=fields))
 
 
 def _render_html(view: View, printer: Printer) -> None:

@@ -1,10 +1,13 @@
 """A preview says that no traffic changes only about what it has compared."""
 
+import json
+
 import pytest
 import yaml
 
 from tests.cli.cli_runner import run
-from tests.cli.traffic_reports import service, virtual_service
+from tests.cli.traffic_reports import preview, service, virtual_service
+from tools.settings import catalog, experiment
 
 START = {"serviceName": "a"}
 FIRST, SECOND = {"serviceName": "a", "condition": "x"}, {"serviceName": "b", "condition": "w"}
@@ -51,3 +54,50 @@ def test_an_edit_is_shown_or_named(tmp_path, before, after, expected, output):
     ).out
     assert expected in out
     assert "No traffic changes" not in out
+
+
+def preview_setting(tmp_path, setting, cell, output="traffic"):
+    given = catalog.get_given(setting)
+    for name, values in (("old", given), ("new", {**given, setting: catalog.get_value(setting)})):
+        items = list(experiment.build_inputs(cell, values))
+        (tmp_path / name).write_text(
+            json.dumps({"apiVersion": "v1", "kind": "List", "items": items})
+        )
+    files = ("-f", tmp_path / "new", "--against", tmp_path / "old")
+    return run("preview", *files, "--setup", "ingressctl", "-o", output).out
+
+
+CANNOT_AFFECT_REQUESTS = ("metricsAggregator:", "prometheus", "enable-metric-aggregation")
+
+
+@pytest.mark.parametrize("setting", catalog.list_settings())
+def test_a_setting_with_an_effect_is_shown_or_named(tmp_path, setting):
+    cells = [cell for cell in catalog.CELLS if catalog.get_outcome(setting, cell) == "changes"]
+    first_of_each_mode = {cell.mode: cell for cell in reversed(cells)}
+    for cell in first_of_each_mode.values():
+        out = preview_setting(tmp_path, setting, cell)
+        assert " to change" in out
+        is_harmless = any(word in setting for word in CANNOT_AFFECT_REQUESTS)
+        assert is_harmless or "No traffic changes" not in out, cell
+        if "Not compared" in out:
+            assert setting.partition(":")[2] in out, cell
+
+
+@pytest.mark.parametrize("mode", catalog.MODES)
+def test_a_setting_without_an_effect_on_requests_is_no_traffic_change(tmp_path, mode):
+    setting = "metricsAggregator:enablePrometheusScraping"
+    assert "No traffic changes." in preview_setting(tmp_path, setting, catalog.Cell(mode, "istio"))
+
+
+@pytest.mark.parametrize("output", ["human", "github", "traffic-json"])
+def test_each_report_names_the_setting(tmp_path, output):
+    out = preview_setting(tmp_path, "ingress:cors", catalog.Cell("Standard", "istio"), output)
+    assert "ingress.cors of ConfigMap" in " ".join(out.split())
+
+
+def test_another_change_does_not_hide_an_uncompared_one(tmp_path):
+    new = service(uri="gs://m/2")
+    new["metadata"]["annotations"] = {"ingressctl.dev/cors": '{"allowOrigins": ["https://a.org"]}'}
+    out = preview(tmp_path, [service()], [new], "--provider=istio", "-o", "traffic").out
+    assert "Pods restart" in out
+    assert "Not compared: the annotation ingressctl.dev/cors" in out

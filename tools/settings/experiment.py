@@ -44,7 +44,7 @@ class _Run:
         self._settings = Settings(
             assume="ready", write=frozenset({"routes", "workloads", "serving"})
         )
-        self._inputs = Snapshot.of(_build_inputs(cell, json.loads(values)))
+        self._inputs = Snapshot.of(build_inputs(cell, json.loads(values)))
         admitted = self._inputs.overlay(
             admission_review.review(
                 obj, old=None, snapshot=self._inputs, settings=self._settings
@@ -120,7 +120,7 @@ def _remove_keys(value: Any, keys: set[str]) -> Any:
     return value
 
 
-def _build_inputs(cell: Cell, values: Mapping[str, Any]) -> Iterator[Raw]:
+def build_inputs(cell: Cell, values: Mapping[str, Any]) -> Iterator[Raw]:
     """Yield the ConfigMaps and one InferenceService, and the objects that ``object:`` adds."""
     sections: dict[str, dict[str, Any]] = {
         "ingress": {

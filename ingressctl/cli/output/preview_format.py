@@ -55,6 +55,8 @@ def format_github(
         yield from (f"> **Warning:** {caveat}", "")
     for line in verdict.format_idle_canaries(findings, traffic):
         yield from (f"> **Warning:** {markdown.format_code(line)}", "")
+    for line in verdict.format_uncompared(preview, traffic) if traffic else ():
+        yield from (f"> **Notice:** {markdown.format_code(line)}", "")
     if notice:
         yield from (f"> **Notice:** {notice}.", "")
     if traffic and traffic.changes:

@@ -40,18 +40,34 @@ def format_headline(
         lines.append("Traffic changes are unknown for the objects that have errors.")
     lines += format_idle_canaries(findings, traffic)
     if traffic.changes:
-        return lines
+        return [*lines, *format_uncompared(preview, traffic)]
     if any(item.code in url_checker.FAILURE_CODES and not item.is_minor for item in findings):
         return [*lines, "No route changes, but the findings name requests that fail."]
-    return lines or [_format_no_changes(preview)]
+    if lines:
+        return lines
+    caveats = format_uncompared(preview, traffic)
+    return [f"Hosts, backends and shares stay the same. {line}" for line in caveats] or [
+        "No traffic changes."
+    ]
 
 
-def _format_no_changes(preview: Preview) -> str:
-    fields = list(dict.fromkeys(uncompared.iter_fields(preview.overlay.inputs)))
-    if not fields:
-        return "No traffic changes."
+def list_uncompared(preview: Preview, traffic: TrafficReport) -> list[str]:
+    """Return the edited fields whose effect on requests the report does not show."""
+    changes = (section.own for section in preview.sections if section.own)
+    edits = [uncompared.Edit(change.ref, change.old, change.new) for change in changes]
+    if traffic.changes:  # a new ConfigMap would be listed whole
+        edits = [item for item in edits if item.before is not None]
+    reported = {change.owner for change in traffic.changes}
+    unreported = (item for item in edits if item.ref not in reported)
+    found = (*uncompared.iter_settings(edits), *uncompared.iter_spec_fields(unreported))
+    return list(dict.fromkeys(found))
+
+
+def format_uncompared(preview: Preview, traffic: TrafficReport) -> list[str]:
+    """Return the line that names those fields, if there are any."""
+    fields = list_uncompared(preview, traffic)
     more = f", and {len(fields) - 1} more" if len(fields) > 1 else ""
-    return f"Hosts, backends and shares stay the same. Not compared: {fields[0]}{more}."
+    return [f"Not compared: {fields[0]}{more}."] if fields else []
 
 
 def format_idle_canaries(findings: Sequence[Finding], traffic: TrafficReport | None) -> list[str]:

@@ -1,53 +1,133 @@
-"""Name the edited fields that affect requests, but that the traffic report does not compare.
+"""Name the edited fields that may affect requests, but that the traffic report does not compare.
 
-The report compares hosts, backends and shares. If an edit only adds a response header or changes
-the number of retries, the report is empty. `preview` then names the field instead of printing
-"No traffic changes".
+The report compares hosts, gateways, backends, shares, timeouts, access and pod templates. This
+module lists the settings that act only through those, and the ones that cannot affect a request.
+`preview` names any other field, so a new setting is never taken for "No traffic changes".
 """
 
 from __future__ import annotations
 
+import json
+import re
 from collections.abc import Iterable, Iterator
+from contextlib import suppress
+from typing import NamedTuple
 
-from ingressctl.api.annotations import keys
-from ingressctl.api.kserve.rollouts import PLAN_ANNOTATION
-from ingressctl.api.refs import Raw, uid_of
+from ingressctl.api.formats.mappings import get_mapping
+from ingressctl.api.refs import Raw, Ref, uid_of
 from ingressctl.plan.coverage import field_rules, leaves, objects
 from ingressctl.plan.coverage.field_rules import FieldRules
 from ingressctl.plan.coverage.leaves import Leaf
-from ingressctl.plan.manifests.overlay import InputObject
 
-_UNCOMPARED_ANNOTATIONS = (keys.STICKY_COOKIE, keys.STICKY_SECONDS, keys.WEIGHTS, PLAN_ANNOTATION)
-"""A model's annotations that decide which version a client gets, without changing the shares."""
+_SERVING_GROUPS = ("serving.kserve.io", "serving.knative.dev", "networking.internal.knative.dev")
 _RETRY_FIELDS = frozenset(("retries", "retryPolicy"))
 
+_COMPONENT = "{spec.predictor,spec.transformer,spec.explainer,spec.canary.predictor}"
+_MODEL = FieldRules(
+    evaluated=f"{_COMPONENT}.{{name,timeout,canaryTrafficPercent}} spec.canary.trafficPercent "
+    "spec.{traffic,ref,timeout,rules,template.spec.timeoutSeconds}",
+    inert=f"{{spec,{_COMPONENT}}}.{{minReplicas,scaleMetric,scaleMetricType,scaleTarget}} "
+    f"{_COMPONENT}.autoScaling",
+)
+"""The spec of a model, a graph or a Knative object, apart from what its pods run."""
+_COMPARED_KEYS = re.compile(
+    r"ingressctl\.dev/(?:api-keys|client-rate-limit|https-redirect|jwt|model-path-prefix|models"
+    r"|protect-in-cluster|rate-limit|split-in-cluster|waive-(?:gateway|ingress)-protection)"
+    r"|serving\.kserve\.io/(?:ingress-gateways|stop)"
+    r"|networking\.(?:knative\.dev|kserve\.io)/visibility"
+)
+_INERT_KEYS = re.compile(
+    r"ingressctl\.dev/(?:allow-edit|ignore)|prometheus\.kserve\.io/.*"
+    r"|serving\.kserve\.io/enable-(?:metric-aggregation|prometheus-scraping)"
+    r"|serving\.knative\.dev/(?:creator|lastModifier|no-gc)"
+)
+_COMPARED_SETTINGS = re.compile(
+    r"inferenceservice-config:ingress\.(?:additionalIngressDomains|additionalProviders"
+    r"|disable(?:HTTPRouteTimeout|IngressCreation|IstioVirtualHost)|domainTemplate|httpsRedirect"
+    r"|ingressClassName|ingressDomain|ingressGateways?|kserveIngressGateway|modelHost"
+    r"|pathTemplate|pathTemplateHosts|tenants)"
+    r"|config-domain:.*|config-network:(?:domain|tag)(?:-t|T)emplate"
+)
+_INERT_SETTINGS = re.compile(r".*:_example|inferenceservice-config:metricsAggregator\..*")
 
-def iter_fields(inputs: Iterable[InputObject]) -> Iterator[str]:
-    """Yield each such field with its object, as in ``spec.http.retries.attempts of ...``."""
-    for item in inputs:
-        rules = objects.get_rules(item.ref)
-        if rules is None or item.before is None or item.before == item.obj:
+
+class Edit(NamedTuple):
+    """Two versions of an object, both with their defaults. None stands for its absence."""
+
+    ref: Ref
+    before: Raw | None
+    after: Raw | None
+
+
+def iter_settings(edits: Iterable[Edit]) -> Iterator[str]:
+    """Yield each such label, annotation, setting or field of a route, with its object."""
+    for item, rules in _iter_edits(edits):
+        if rules is field_rules.ROUTING_CONFIG:
+            yield from (f"{name} of {item.ref}" for name in _list_uncompared_settings(item))
             continue
-        for field in _list_edited_fields(item.before, item.obj):
-            if _is_uncompared(field, rules):
+        for field in _list_edited_fields(item):
+            if _is_uncompared_setting(field, rules, item):
                 yield f"{objects.format_field(field)} of {item.ref}"
 
 
-def _list_edited_fields(before: Raw, after: Raw) -> list[Leaf]:
+def iter_spec_fields(edits: Iterable[Edit]) -> Iterator[str]:
+    """Yield each such field of a model's spec. Most show in the report as a restart."""
+    for item, _ in _iter_edits(edits):
+        for field in _list_edited_fields(item) if item.ref.group in _SERVING_GROUPS else ():
+            is_known = field_rules.get_metadata_key(field) or field_rules.is_pod_setting(field)
+            if not is_known and field_rules.classify(field, _MODEL) == "unchecked":
+                yield f"{objects.format_field(field)} of {item.ref}"
+
+
+def _iter_edits(edits: Iterable[Edit]) -> Iterator[tuple[Edit, FieldRules]]:
+    """A new or deleted object shows in its URLs, except a ConfigMap, which replaces defaults."""
+    for item in edits:
+        rules = objects.get_rules(item.ref)
+        if rules and ((item.before and item.after) or rules is field_rules.ROUTING_CONFIG):
+            yield item, rules
+
+
+def _list_edited_fields(item: Edit) -> list[Leaf]:
     """Return the scalar fields that an edit sets or removes. A `Leaf` is a path and its value."""
-    old_fields, new_fields = leaves.list_leaves(before), leaves.list_leaves(after)
+    old_fields, new_fields = leaves.list_leaves(item.before), leaves.list_leaves(item.after)
     added = leaves.subtract(new_fields, old_fields)
     removed = leaves.subtract(old_fields, new_fields)
-    if uid_of(before):  # a stored object has defaults that the manifest never had
-        removed = objects.drop_server_fields(removed, before, new_fields)
+    if item.before and uid_of(item.before):  # it has defaults that the manifest never had
+        removed = objects.drop_server_fields(removed, item.before, new_fields)
     return [*added, *removed]
 
 
-def _is_uncompared(field: Leaf, rules: FieldRules) -> bool:
-    if not rules.is_route:
-        return field_rules.get_metadata_key(field) in _UNCOMPARED_ANNOTATIONS
-    if not _RETRY_FIELDS.isdisjoint(field.path):
-        return True
+def _is_uncompared_setting(field: Leaf, rules: FieldRules, item: Edit) -> bool:
+    treatment = field_rules.classify(field, rules)
+    if item.ref.group in _SERVING_GROUPS:
+        key = field_rules.get_metadata_key(field)
+        is_listed = _COMPARED_KEYS.fullmatch(key) or _INERT_KEYS.fullmatch(key)
+        return bool(key) and treatment != "inert" and not is_listed
+    if not rules.is_route:  # the gate reports what it cannot evaluate of the other kinds
+        return False
     # The report reads neither kind of field. An "additive" one, such as a response header, is
     # safe to add. An "unchecked" one, such as a fault injection, may break requests.
-    return field_rules.classify(field, rules) in ("additive", "unchecked")
+    return treatment in ("additive", "unchecked") or not _RETRY_FIELDS.isdisjoint(field.path)
+
+
+def _list_uncompared_settings(item: Edit) -> Iterator[str]:
+    old, new = _read_settings(item.before), _read_settings(item.after)
+    for name in sorted(old.keys() | new.keys()):
+        setting = f"{item.ref.name}:{name}"
+        is_listed = _COMPARED_SETTINGS.fullmatch(setting) or _INERT_SETTINGS.fullmatch(setting)
+        if old.get(name) != new.get(name) and not is_listed:
+            yield name
+
+
+def _read_settings(config_map: Raw | None) -> dict[str, object]:
+    """Return the values by key, or by KEY.FIELD where a key holds a JSON object."""
+    settings: dict[str, object] = {}
+    for key, text in get_mapping(config_map, "data").items():
+        fields = None
+        with suppress(TypeError, ValueError, RecursionError):
+            fields = json.loads(text)
+        if isinstance(fields, dict):
+            settings |= {f"{key}.{name}": value for name, value in fields.items()}
+        else:
+            settings[key] = text
+    return settings

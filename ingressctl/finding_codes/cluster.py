@@ -29,11 +29,11 @@ GATEWAY_NOT_FOUND = define(
     "error",
     "gateway not found",
     "{kind} {gateway} does not exist, so the route is not served",
-    "create the gateway, or correct its name in the configuration",
+    "{remedy}",
 )
 """Cause: A route binds to a gateway that does not exist, so it is not served. A gateway counts as
 missing if a cluster or a dump lacks it, if `--prune` deletes it, or if your files have another
-Gateway in its namespace.
+Gateway in its namespace. The same applies to the Service of the local gateway.
 
 Example: The route names `edge`, but the Gateway is called `public`.
 
@@ -54,7 +54,7 @@ spec:
 ```
 
 Fix: Create the gateway, or correct its name. For generated routes, the name is in
-`ingress.kserveIngressGateway` or `ingress.ingressGateway`.
+a setting of `inferenceservice-config`, which the help line names.
 """
 
 GATEWAY_NOT_IN_INPUT = define(

@@ -230,6 +230,7 @@ def test_describe_says_why_a_revision_has_its_size(api, cluster):
     assert "0     0   hello-00001 (through the activator): no load for 60s" in described
     assert "!!" not in described
     find(api, "ServerlessService")["spec"]["mode"] = "Serve"
+    api.errors["gateways"] = 403  # the fixture has none, so it would serve no request
     assert "(directly to the pods)" in run("explain", URL, *cluster).out
 
 

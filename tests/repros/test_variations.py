@@ -41,7 +41,7 @@ def vary(tmp_path, monkeypatch):
     ],
 )
 def test_a_redirect_is_bypassed_only_if_it_was_meant_for_the_model(vary, old, new, is_reported):
-    assert ("IC5807" in vary("model-bypasses-https-redirect", old, new)) == is_reported
+    assert ("[IC5807]" in vary("model-bypasses-https-redirect", old, new)) == is_reported
 
 
 @pytest.mark.parametrize(
@@ -104,7 +104,7 @@ def test_openshift_ai_publishes_by_label_and_not_by_an_ingress(vary):
 
 
 def test_openshift_ai_has_no_proxy_port_without_the_annotation(vary):
-    assert "IC3307" in vary("openshift-ai-auth-proxy-b", "'true'", "'false'")
+    assert "has no port 8443" in vary("openshift-ai-auth-proxy-b", "'true'", "'false'")
 
 
 @pytest.mark.parametrize(

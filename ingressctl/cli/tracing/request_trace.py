@@ -12,6 +12,7 @@ from ingressctl.core.kinds import HTTP_ROUTE
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.table import NoRoute, Request
 from ingressctl.plan.explain import (
+    absent_gateways,
     forwarded_ports,
     model_headers,
     model_requests,
@@ -108,7 +109,7 @@ def _trace_with_hints(
         raise CommandError.of(f"--via: {error}", "choose one of them, or omit --via") from None
     fresh_settings = replace(settings, fresh=settings.fresh | context.overlay.fresh)
     reader = Reader(snapshot, fresh_settings, providers=providers)
-    explanation = service_ports.apply(explanation, reader)
+    explanation = absent_gateways.apply(service_ports.apply(explanation, reader), reader)
     hints = causes.list_hints(explanation, reader, context.now)
     catch_all = causes.describe_catch_all(explanation, reader)
     if explanation.missed or catch_all or _has_only_wildcards(explanation):

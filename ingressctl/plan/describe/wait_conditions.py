@@ -82,6 +82,22 @@ TERMINAL_CODES = admission_review.REJECTION_CODES | {
 }
 """Finding codes that do not resolve without user action."""
 
+_UNSERVED_CODES = frozenset(
+    (
+        codes.GATEWAY_NOT_FOUND,
+        codes.GATEWAY_CLASS_NOT_FOUND,
+        codes.INGRESS_CLASS_NOT_FOUND,
+        codes.NO_MATCHING_LISTENER,
+        codes.HOST_CONFLICT,
+        codes.HOST_SERVED_FOR_ANOTHER_OWNER,
+        codes.ROUTE_SHADOWED,
+        codes.KNATIVE_CANNOT_ROUTE,
+        codes.LOCAL_GATEWAYS_DIFFER,
+        codes.LOCAL_GATEWAY_NOT_CONFIGURED,
+    )
+)
+"""Findings with which a route does not lead to its owner, whatever the status says."""
+
 _CONFIRMING_REASONS = {
     codes.KNATIVE_REJECTS_COMPONENT: "WriteRefused",
     codes.CONTAINER_WITHOUT_IMAGE: "WriteRefused",
@@ -287,7 +303,7 @@ def _evaluate_traffic(
     for workload in description.pending_workloads:
         text = f"the controller has not applied the latest change to {workload} yet"
         return WaitStatus.pending(RootCause(ref, "", text))
-    if failed := _evaluate_update(description):
+    if failed := _evaluate_update(description) or _find_unserved_route(description):
         return failed
     shares = [share for split in description.splits for share in split.shares]
     is_excused = progress is not None and progress.wait in _OUTSIDE_WAITS
@@ -304,6 +320,18 @@ def _evaluate_traffic(
     pending = rollout_state.list_pending(description.node, shares, description.step)
     reason = next(pending, "") or next(idle_canaries.list_pending(description), "")
     return WaitStatus.pending(RootCause(ref, "", reason)) if reason else WaitStatus.done()
+
+
+def _find_unserved_route(description: Description) -> WaitStatus | None:
+    """KServe reports Ready for a route whose requests all get 404. `check` knows the causes."""
+    own = {node.ref for node in description.node.walk()}
+    for finding in description.findings:
+        is_certain = finding.code in _UNSERVED_CODES and not finding.is_minor
+        if is_certain and not own.isdisjoint(finding.refs[:1]):
+            cause = RootCause.from_finding(finding, description.ref)
+            is_terminal = finding.code in TERMINAL_CODES
+            return WaitStatus.failed(cause) if is_terminal else WaitStatus.pending(cause)
+    return None
 
 
 def _has_reached(progress: rollouts.Progress, expected: WaitCondition) -> bool:

@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from ingressctl.api.formats.mappings import get_mapping
+from ingressctl.api.formats import urls
+from ingressctl.api.formats.mappings import get_mapping, get_text
 from ingressctl.api.kserve import inferenceservices
 from ingressctl.api.kserve.releases import Feature
 from ingressctl.api.refs import Ref
@@ -47,7 +48,7 @@ def find_remedy(
         naming.is_service_host(host) or reader.has_any(KNATIVE_SERVICE, ref.namespace)
     ):
         if request.entry in dict(topology.knative_local):
-            return "rewrite the Host header to NAME.NAMESPACE.svc.cluster.local"
+            return _suggest_local_host(reader)
         is_known = presence.is_complete(VIRTUAL_SERVICE, "", reader)
         return "add a route for the host at that gateway" if is_known else ""
     if knative_services.is_placeholder(ref, reader.snapshot):
@@ -58,10 +59,28 @@ def find_remedy(
         return f"route directly to {ref}, which is not a Knative Service"
     if problem := describe_absent_component(ref, reader):
         return f"{problem}; set the Host header to one of its components"
+    if service := _find_standard_service(ref, reader):
+        return f"route directly to {service}, because its model is in Standard mode"
     is_model = reader.exists(Ref(*inferenceservices.KIND, *ref[2:]))
     if is_model or presence.is_missing(Ref(*KNATIVE_SERVICE, *ref[2:]), reader):
         return "set the Host header to the name of an existing Knative Service"
     return ""
+
+
+def _suggest_local_host(reader: Reader) -> str:
+    if reader.has_any(inferenceservices.KIND) and not reader.has_any(KNATIVE_SERVICE):
+        return "route directly to the model's Service, because no model is in Knative mode"
+    return "rewrite the Host header to NAME.NAMESPACE.svc.cluster.local"
+
+
+def _find_standard_service(named: Ref, reader: Reader) -> Ref | None:
+    """Return the Service that takes the requests for a Standard-mode model of that name."""
+    model = reader.get(Ref(*inferenceservices.KIND, *named[2:]))
+    host = urls.get_host(get_text(model, "status", "address", "url"))
+    service = cluster_dns.parse_service_host(host, reader.settings.cluster_domain)
+    if service is None or knative_services.is_placeholder(service, reader.snapshot):
+        return None
+    return service if service != named and reader.exists(service) else None
 
 
 def _suggest_local_gateway(

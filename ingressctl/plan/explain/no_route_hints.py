@@ -25,6 +25,7 @@ from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.core.table import Request
 from ingressctl.finding_codes import codes
+from ingressctl.plan.checks import runner
 from ingressctl.plan.explain.hints import addressees, addresses
 from ingressctl.plan.explain.hints.hint import Hint
 from ingressctl.plan.manifests.overlay import Overlay
@@ -85,7 +86,7 @@ def diagnose(
     if withdrawn := tuple(_explain_withdrawn_routes(request, simulation)):
         return Diagnosis(withdrawn)
     waiting = tuple(_explain_unrouted_services(request, simulation, _list_route_kinds(providers)))
-    waiting += tuple(_explain_unrouted_graphs(request, simulation))
+    waiting += tuple(_explain_unrouted_graphs(request, simulation, settings))
     hosts = _list_served_hosts(simulation, providers, settings)
     hints = (*waiting, *_suggest_hosts(request.bare_host, hosts), *(header.lines if header else ()))
     is_served = request.bare_host in hosts
@@ -204,7 +205,9 @@ def _is_routed(obj: Raw, snapshot: Snapshot, kinds: tuple[Kind, ...]) -> bool:
     return any(sync_and_prune.is_routing(item, kinds) for item in snapshot.owned(owner_of(obj)))
 
 
-def _explain_unrouted_graphs(request: Request, simulation: engine.Simulation) -> Iterator[str]:
+def _explain_unrouted_graphs(
+    request: Request, simulation: engine.Simulation, settings: Settings
+) -> Iterator[str]:
     """Explain why the graphs that the host resembles have no route."""
     for result in simulation.steps:
         if result.ref.group_kind != GRAPH or not addressees.is_named(result.ref, request.bare_host):
@@ -216,6 +219,14 @@ def _explain_unrouted_graphs(request: Request, simulation: engine.Simulation) ->
         ]
         if reasons and not result.outcome.routes:
             yield f"{result.ref} has no route: {reasons[0]}"
+        checked = runner.check_objects(
+            {result.ref}, simulation, base=simulation.start, settings=settings
+        )
+        # A finding with a field is about an ignored setting, and not about the graph's URL.
+        for item in checked:
+            if item.code == codes.FEATURE_NEEDS_INGRESSCTL and not item.path:
+                yield f"{result.ref}: {findings.format_message(item)} ({item.code})"
+                yield f"help: {findings.format_help(item)}"
 
 
 def check_internal_domain(request: Request, reader: Reader) -> Iterator[Finding]:

@@ -1,15 +1,17 @@
-"""Compare the port of an in-cluster URL with the Service of the gateway that its host leads to.
+"""Compare the port of an in-cluster URL with the Service that its host leads to.
 
-The route tables ignore that port, because the Service maps it to the one of a listener.
+The route tables ignore that port, because a gateway's Service maps it to the one of a listener.
 """
 
 from __future__ import annotations
 
 from ingressctl.api.formats.mappings import get_mapping, get_text, list_items
 from ingressctl.api.records import replace
+from ingressctl.api.refs import Ref, is_alias
 from ingressctl.core.model import Service
+from ingressctl.core.routing.headless import is_headless
 from ingressctl.core.snapshot import Reader
-from ingressctl.core.table import NoRoute, Request
+from ingressctl.core.table import Hop, NoRoute, Request
 from ingressctl.plan.explain.gateway_selection import DEFAULT_PORTS
 from ingressctl.plan.explain.model import Attempt, Explanation
 from ingressctl.plan.routing import cluster_dns, gateway_topology
@@ -25,6 +27,8 @@ def apply(explanation: Explanation, reader: Reader) -> Explanation:
         return explanation
     gateway, host = _find_gateway(request, reader)
     ref = cluster_dns.parse_service_host(host, reader.settings.cluster_domain)
+    if ref is None:
+        gateway, ref = gateway_topology.MESH, _find_direct_service(explanation, reader)
     if ref is None:
         return explanation
     ports = [item.get("port") for item in list_items(get_mapping(reader.get(ref), "spec"), "ports")]
@@ -43,6 +47,16 @@ def apply(explanation: Explanation, reader: Reader) -> Explanation:
         explanation.attempts[0].provider, gateway, request, answer, connection_error=error
     )
     return replace(explanation, attempts=(failed,), findings=(), calls=())
+
+
+def _find_direct_service(explanation: Explanation, reader: Reader) -> Ref | None:
+    """Return the Service that the client connects to itself. A headless one has any port."""
+    first, *others = explanation.attempts
+    if others or first.provider != cluster_dns.PROVIDER or not isinstance(first.answer, Hop):
+        return None
+    ref = first.answer.rule.source
+    stored = reader.get(ref) or {}
+    return None if is_headless(stored) or is_alias(stored) else ref
 
 
 def _find_gateway(request: Request, reader: Reader) -> tuple[str, str]:

@@ -13,6 +13,7 @@ from ingressctl.core.table import Hop, Request, SkippedRule, TableRule
 
 PROVIDER = "cluster DNS"
 HTTP_PORT = 80
+_DEFAULT_PORTS = {"http": HTTP_PORT, "https": 443}
 
 
 def build_direct_hop(
@@ -23,7 +24,7 @@ def build_direct_hop(
     if ref is None or reader.get(ref) is None:
         return None
     _, _, port = request.host.rpartition(":")
-    number = int(port) if port.isdecimal() else HTTP_PORT
+    number = int(port) if port.isdecimal() else _DEFAULT_PORTS[request.scheme]
     split = WeightedBackend(Service(ref.namespace, ref.name), number, 100)
     rule = TableRule(ref, "itself", (), (split,))
     return Hop(

@@ -22,7 +22,7 @@ from ingressctl.core.provider import list_route_kinds
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Reader, Snapshot
-from ingressctl.core.table import Request, Table, UnknownRoute, VirtualHost
+from ingressctl.core.table import Request, Table, UnknownRoute, VirtualHost, host_matches
 from ingressctl.plan.checks import rule_coverage
 from ingressctl.plan.routing import knative_ingresses, predicted_routes, references
 from ingressctl.plan.routing.host_index import HostIndex
@@ -212,6 +212,19 @@ def relevant(
     is_for_models = bool(ingress.modelHost) and request.bare_host.startswith(ingress.modelHost)
     candidates = frozenset(refs)
     referenced = references.list_names(world)
+    # Any service can declare the host of pathTemplate, and so hide a user's wildcard route there.
+    shared = (
+        *(ingress.pathTemplateHosts or (ingress.ingressDomain,)),
+        *ingress.additionalIngressDomains,
+    )
+    is_shared = ingress.pathTemplate and any(
+        host_matches(name.lower(), request.bare_host) for name in shared
+    )
+    is_named = any(
+        ref.group_kind in _NAME_IN_HOST_KINDS and ref.name in request.path for ref in candidates
+    )
+    if is_shared and (referenced or not is_named):
+        return candidates
     kept = frozenset(
         ref
         for ref in candidates

@@ -1,4 +1,4 @@
-"""Find a published host that no server of its Gateways admits.
+"""Find a published host whose Gateway is missing, or has no server that admits it.
 
 Istio ignores such a host, and a VirtualService has no status that would report it.
 """
@@ -8,14 +8,20 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 
 from ingressctl.api.kserve import configmaps, inferenceservices
+from ingressctl.api.refs import Ref
 from ingressctl.api.switches import Switch
+from ingressctl.core import presence
+from ingressctl.core.kinds import ISTIO_GATEWAY
 from ingressctl.core.model import Route
 from ingressctl.core.provider import Readiness
 from ingressctl.core.results.gateway_waits import GatewayWait
+from ingressctl.core.routing import missing_gateways
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.status.conditions import HOST_NOT_ON_GATEWAY
 from ingressctl.providers.istio import gateways
 from ingressctl.providers.istio.gateways import GatewayServer
+
+GATEWAY_NOT_FOUND = "GatewayNotFound"
 
 
 def check_readiness(route: Route, reader: Reader) -> Readiness:
@@ -24,6 +30,10 @@ def check_readiness(route: Route, reader: Reader) -> Readiness:
     is_component = owner.group_kind == inferenceservices.KIND and route.ref.name != owner.name
     if is_component or not reader.is_enabled(Switch.READY_REQUIRES_ROUTE):
         return Readiness.accepted()
+    if missing := _find_missing_gateway(route, reader):
+        problem = f"{missing.kind} {missing.namespace}/{missing.name} does not exist"
+        message = f"{problem}; {missing_gateways.suggest_fix(missing, reader)}"
+        return Readiness.unready(GATEWAY_NOT_FOUND, message, wait=GatewayWait.LISTENER)
     hosts = _list_url_hosts(route)
     if not hosts:
         return Readiness.accepted()
@@ -40,6 +50,24 @@ def check_readiness(route: Route, reader: Reader) -> Readiness:
     if all(problems):
         return Readiness.unready(HOST_NOT_ON_GATEWAY, problems[0], wait=GatewayWait.LISTENER)
     return Readiness.accepted()
+
+
+def _find_missing_gateway(route: Route, reader: Reader) -> Ref | None:
+    """Return a public Gateway, or the Service of the local one, that the cluster lacks."""
+    if not presence.is_listed(ISTIO_GATEWAY, reader):
+        return None
+    for group in route.groups:
+        for entry in (item for item in group.entries if item.reach == "public"):
+            namespace, _, name = gateways.qualify_name(entry.name, route.ref.namespace).partition(
+                "/"
+            )
+            ref = Ref(*ISTIO_GATEWAY, namespace, name)
+            if missing_gateways.is_missing(ref, route.ref, reader):
+                return ref
+    splits = (split for group in route.groups for rule in group.rules for split in rule.splits)
+    targets = dict.fromkeys(split.target for split in splits if split.role == "gateway")
+    found = (missing_gateways.find_missing_service(target, reader) for target in targets)
+    return next(filter(None, found), None)
 
 
 def describe(

@@ -23,10 +23,10 @@ from ingressctl.core.kinds import (
     VIRTUAL_SERVICE,
 )
 from ingressctl.core.results.outcome import Finding
+from ingressctl.core.routing import missing_gateways
 from ingressctl.core.snapshot import Kind
 from ingressctl.core.source.checks import CheckContext, get_spec
 from ingressctl.finding_codes import codes
-from ingressctl.plan.manifests import overlay
 from ingressctl.providers.istio import gateways as istio
 
 
@@ -56,8 +56,7 @@ def check_any_exists(listed: frozenset[Kind], context: CheckContext) -> Iterator
 
 
 def _report_missing(route: Ref, gateway: Ref, context: CheckContext) -> Finding:
-    owner, name = context.get_owner(route), f"{gateway.namespace}/{gateway.name}"
-    return Finding.of(codes.GATEWAY_NOT_FOUND, route, owner, kind=gateway.kind, gateway=name)
+    return missing_gateways.report(gateway, route, context.get_owner(route), context.reader)
 
 
 def _list_parents(kind: Kind, context: CheckContext) -> Iterator[tuple[Ref, Ref]]:
@@ -90,15 +89,12 @@ def _list_gateway_api_parents(context: CheckContext, kind: Kind) -> Iterator[tup
 
 def _check_parents_exist(kind: Kind, context: CheckContext) -> Iterator[Finding]:
     """Report an error per route, or a note per gateway that may exist outside the input."""
-    known = kind in context.settings.listed or any(
-        map(overlay.is_live, context.snapshot.list(kind))
-    )
     absent: dict[Ref, dict[Ref, None]] = {}
     for route, ref in _list_parents(kind, context):
         if context.snapshot.get(ref) is None:
             absent.setdefault(ref, {})[route] = None
     for ref, routes in absent.items():
-        if known or presence.is_missing(ref, context.reader):
+        if any(missing_gateways.is_missing(ref, route, context.reader) for route in routes):
             yield from (_report_missing(route, ref, context) for route in routes)
         else:
             yield Finding.of(codes.GATEWAY_NOT_IN_INPUT, ref, gateway=f"{ref.namespace}/{ref.name}")

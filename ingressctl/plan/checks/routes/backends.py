@@ -7,7 +7,9 @@ from typing import NamedTuple
 
 from ingressctl.api.refs import Raw, Ref, is_alias
 from ingressctl.core.kinds import HTTP_PROXY, HTTP_ROUTE, INGRESS, SERVICE, VIRTUAL_SERVICE
+from ingressctl.core.model import Service
 from ingressctl.core.results.outcome import Finding
+from ingressctl.core.routing import missing_gateways
 from ingressctl.core.source.checks import CheckContext, get_spec
 from ingressctl.finding_codes import codes
 from ingressctl.plan.checks import missing_services
@@ -80,7 +82,9 @@ def _check_services(context: CheckContext) -> Iterator[Finding]:
     for source, target, port in dict.fromkeys(list_backends(context)):
         if not target.name and source in context.owners:
             continue  # IC3329 names the setting that is missing
-        if text := missing_services.describe_if_missing(
+        if missing_gateways.find_missing_service(Service(*target[2:]), context.reader):
+            yield missing_gateways.report(target, source, context.get_owner(source), context.reader)
+        elif text := missing_services.describe_if_missing(
             target.namespace, target.name, context.snapshot, port=port, settings=context.settings
         ):
             is_gateway_api = source.group_kind == HTTP_ROUTE

@@ -12,6 +12,7 @@ from ingressctl.core.kinds import INFERENCE_SERVICE, KNATIVE_SERVICE
 from ingressctl.core.results.probes import Scheme
 from ingressctl.core.source.checks import CheckContext
 from ingressctl.core.table import Hop, NoRoute, Request
+from ingressctl.plan.checks import rule_coverage
 from ingressctl.plan.explain import dead_ends
 from ingressctl.plan.explain.model import Branch, Leaf
 from ingressctl.plan.explain.tracer import Tracer
@@ -51,7 +52,7 @@ class FailureFinder:
             return self._check_response(url, request, last.answer, is_intended=is_intended)
 
         # No rule matches. The path of a user-written rule is only a sample, so that proves little.
-        if last.answer.virtual_host:
+        if last.answer.virtual_host and (is_first_gateway or self._has_rules(last.request)):
             problem = f"no rule of host {last.request.bare_host} at {last.entry} matches it (404)"
             return None if is_written else Failure(problem, "add a rule for the path")
         if is_first_gateway:
@@ -59,6 +60,15 @@ class FailureFinder:
         owner = self._context.get_owner(leaf.hops[-1].rule.source)
         is_generated = owner.group_kind == INFERENCE_SERVICE
         return self._check_missing_host(last.request, is_generated=is_generated)
+
+    def _has_rules(self, request: Request) -> bool:
+        """Return whether any path of a host has a rule. A gateway may list a host without one."""
+        name = request.bare_host
+        return any(
+            any(rule_coverage.list_applicable(replace(host, hosts=(name,))))
+            for table in self._tracer.tables.get_for_host(name)
+            for _, host in table.candidates(request)
+        )
 
     def _check_last_backend(self, branch: Branch) -> Failure | None:
         """Check a trace that ends at a gateway, because the input has no route for it there."""

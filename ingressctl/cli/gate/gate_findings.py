@@ -6,6 +6,7 @@ from collections.abc import Collection
 
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Ref
+from ingressctl.cli.gate import assumed_mode
 from ingressctl.cli.inputs.command_context import CommandContext
 from ingressctl.core import finding_facts
 from ingressctl.core.findings import is_warning_or_error
@@ -49,7 +50,7 @@ def _lower_if_expected(
     finding: Finding, comparison: Comparison, context: CommandContext, assumed: set[Ref]
 ) -> Finding:
     """Return the finding, at level info if it does not show any harm."""
-    if finding.refs and finding.refs[0] in assumed:
+    if (finding.refs and finding.refs[0] in assumed) or assumed_mode.is_cause_of(finding, context):
         return finding.lower_if(True)
     # A cluster whose domain already keeps its services private may get one more of them.
     if finding.code != codes.DOMAIN_IS_CLUSTER_LOCAL or context.overlay.base.get(finding.refs[0]):

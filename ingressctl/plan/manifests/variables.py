@@ -21,6 +21,9 @@ VARIABLE = re.compile(
 REMEDY = "define it in Flux's postBuild, which -R applies, or substitute it first with envsubst"
 
 _PLACEHOLDERS = frozenset(f"${{{name}}}" for name in PLACEHOLDERS)
+_IDENTITY_FIELDS = (("metadata", "name"), ("metadata", "namespace"))
+_OTHER_VARIABLE = re.compile(r"\$\w+|\$\(\w+\)|<[\w -]+>|%\w+%|@\w+@|__\w+__", re.ASCII)
+"""What envsubst, kustomize or sed would replace. Elsewhere than in a name, it may be plain text."""
 _DEFAULT = re.compile(r":?[=-](.*)", re.DOTALL)
 _REPLACEMENT = re.compile(r"/([/#%]?)([^/]+)/?(.*)")
 _SUBSTRING = re.compile(r": *(-?\d{1,9})(?:: *(-?\d{1,9}))?")
@@ -132,6 +135,8 @@ def iter_unsubstituted(
             filled = _PLACEHOLDERS if path[-1:] == (PLAN_ANNOTATION,) else ()
             found = (match[0] for match in VARIABLE.finditer(value))
             yield from ((path, variable) for variable in found if variable not in filled)
+        elif path in _IDENTITY_FIELDS:
+            yield from ((path, match[0]) for match in _OTHER_VARIABLE.finditer(value))
     elif isinstance(value, list):
         for index, item in enumerate(value):
             yield from iter_unsubstituted(item, (*path, index))

@@ -15,7 +15,16 @@ from fnmatch import fnmatchcase
 from itertools import islice
 from typing import Any, NamedTuple
 
-from ingressctl.api.formats.mappings import format_scalar, get_list, get_mapping, get_text
+import msgspec
+
+from ingressctl.api.formats.mappings import (
+    format_scalar,
+    get_list,
+    get_mapping,
+    get_text,
+    omit_keys,
+)
+from ingressctl.api.formats.selectors import EVERYTHING, LabelSelector, Selector
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw
 from ingressctl.plan.manifests import values
@@ -92,9 +101,13 @@ class Generator:
             template = get_mapping(spec, "template")
             for settings in generator.values():
                 template = values.merge(template, _drop_empty(get_mapping(settings, "template")))
-            unsupported = _find_unsupported(spec, generator)
             external = list(self._iter_external(generator, depth=0))
-            for parameters in self._run(generator, depth=0):
+            selector = self._compile_selector(generator)
+            evaluated = omit_keys(generator, "selector") if selector else generator
+            unsupported = _find_unsupported(spec, evaluated)
+            for parameters in filter(
+                (selector or EVERYTHING).selects, self._run(generator, depth=0)
+            ):
                 rendered = self._render(template, parameters)
                 identity = {"apiVersion": self.obj["apiVersion"], "kind": "Application"}
                 metadata = {"name": get_text(rendered, "metadata", "name")}
@@ -104,6 +117,15 @@ class Generator:
                 if unsupported or _list_placeholders(rendered.get("spec")):
                     unread["the generator's parameters"] = parameters
                 yield Generated(application, parameters, unsupported, unread)
+
+    def _compile_selector(self, generator: Raw) -> Selector | None:
+        """Return a generator's selector, if it is valid and the parameters are known."""
+        if any(isinstance(item, dict) for item in self._iter_external(generator, depth=0)):
+            return None
+        try:
+            return msgspec.convert(generator.get("selector"), LabelSelector).compile()
+        except msgspec.ValidationError:
+            return None
 
     def _iter_external(self, generator: Raw, *, depth: int) -> Iterator[Any]:
         """Yield the settings that select something outside these files, such as clusters."""

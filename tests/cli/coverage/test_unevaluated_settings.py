@@ -96,9 +96,7 @@ EDITS = {
         "app.yaml": application_set({"clusters": {"selector": {"matchLabels": {"tier": text}}}})
     },
     "post selector": lambda text: {
-        "app.yaml": application_set(
-            {"list": {"elements": [{}]}, "selector": {"matchLabels": {"tier": text}}}
-        )
+        "app.yaml": application_set({"clusters": {}, "selector": {"matchLabels": {"tier": text}}})
     },
     "values of a cluster": lambda text: {
         "app.yaml": application_set(

@@ -1,0 +1,35 @@
+"""Keep an error from resting on a deployment mode that unread parts of a repository may set."""
+
+from __future__ import annotations
+
+from ingressctl.api.formats.merge_patch import apply_merge_patch
+from ingressctl.api.kserve.inferenceservices import KIND, MODE_ANNOTATION
+from ingressctl.api.refs import annotations_of, uid_of
+from ingressctl.cli.inputs.command_context import CommandContext
+from ingressctl.core.results.outcome import Finding
+from ingressctl.reconcile.admission import admission_review
+from ingressctl.reconcile.resources import cache_filter
+
+_IN_STANDARD_MODE = {"metadata": {"annotations": {MODE_ANNOTATION: "Standard"}}}
+
+
+def is_cause_of(finding: Finding, context: CommandContext) -> bool:
+    """Return whether a service is rejected only in the mode that is assumed without a ConfigMap."""
+    snapshot, settings = context.overlay.snapshot, context.settings
+    may_be_unread = context.files.unrendered and not context.on_cluster
+    if not (may_be_unread and finding.code in admission_review.REJECTION_CODES and finding.refs):
+        return False
+    obj = snapshot.get(finding.refs[0]) if finding.refs[0].group_kind == KIND else None
+    if obj is None or uid_of(obj) or MODE_ANNOTATION in annotations_of(obj):
+        return False
+    if snapshot.get(cache_filter.get_config_map_ref(settings)):
+        return False
+    assumed, other = (
+        admission_review.collect_findings(version, snapshot=snapshot, settings=settings)
+        for version in (obj, apply_merge_patch(obj, _IN_STANDARD_MODE))
+    )
+    return _is_among(finding, assumed) and not _is_among(finding, other)
+
+
+def _is_among(finding: Finding, others: tuple[Finding, ...]) -> bool:
+    return any((item.code, item.path) == (finding.code, finding.path) for item in others)

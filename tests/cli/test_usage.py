@@ -47,6 +47,10 @@ def test_previews_help_lists_its_main_inputs_and_its_own_flags():
     ]
 
 
+def test_renders_help_lists_the_inputs_that_its_examples_use():
+    assert {"--filename", "--provider"} <= set(list_flags("render"))
+
+
 @pytest.mark.parametrize("name", main.COMMANDS)
 def test_every_flag_is_in_the_help_or_among_the_shared_ones(name):
     command = main.load(name)

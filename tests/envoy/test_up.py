@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import json
 import os
 import signal
 import socket
@@ -322,3 +323,18 @@ def test_a_random_world_can_be_dumped() -> None:
     )
     assert again == table_reader.read_resources(resources)
     assert again.hosts
+
+
+async def test_the_suggested_request_is_served_beside_a_shared_host(file: Path) -> None:
+    template = "/serving/{{ .Namespace }}/{{ .Name }}"
+    ingress = json.dumps(
+        {"ingressGateway": "a/b", "ingressDomain": "example.com", "pathTemplate": template}
+    )
+    metadata = {"name": "inferenceservice-config", "namespace": "kserve"}
+    data = {"ingress": ingress, "deploy": '{"defaultDeploymentMode": "Standard"}'}
+    config = {"apiVersion": "v1", "kind": "ConfigMap", "metadata": metadata, "data": data}
+    file.write_text(f"{manifest()}\n---\n{json.dumps(config)}")
+    async with running(file) as run:
+        await run.wait_for_log("  example.com")
+        await run.wait_for_log("try: curl -H 'Host: m-ns.example.com'")
+        assert (await run.get("m-ns.example.com"))[0] == 200

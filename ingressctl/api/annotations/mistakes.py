@@ -175,6 +175,8 @@ def _check_invented_key(obj: Raw, field: str, key: str) -> Mistake | None:
     if not upstream_keys.is_invented(key) or kind_of(obj) not in registry.KSERVE:
         return None
     remedy = "remove it, unless a fork of KServe or another tool reads it"
+    if similar := upstream_keys.find_similar(key):
+        remedy = f"did you mean {similar}? Otherwise, {remedy}"
     return Mistake(key, f'{field}["{key}"]', "KServe has no such setting", remedy)
 
 

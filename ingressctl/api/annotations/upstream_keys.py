@@ -9,6 +9,8 @@ from __future__ import annotations
 import re
 from functools import lru_cache
 
+from ingressctl.api.formats import spelling
+
 _NAMES_BY_DOMAIN = {
     "autoscaling.knative.dev": (
         "activation-scale class initial-scale initialScale max-scale maxScale metric "
@@ -91,6 +93,13 @@ def is_invented(key: str) -> bool:
     if not key.startswith(_KSERVE_PREFIXES) or key in KEYS:
         return False
     return _TRAFFIC_TOPIC.search(_normalize(key.partition("/")[2])) is not None
+
+
+def find_similar(key: str) -> str:
+    """Return the key of the same domain that an invented one resembles, or ""."""
+    domain, _, name = key.partition("/")
+    similar = spelling.suggest(name, _NAMES_BY_DOMAIN.get(domain, "").split())
+    return similar and f"{domain}/{similar}"
 
 
 def is_invalid_flag(key: str, value: object) -> bool:

@@ -24,6 +24,7 @@ from ingressctl.plan.simulate import config_overrides
 
 PROVIDER_CODE_PREFIX = "IC4"
 """The prefix of the finding codes for features that a provider cannot express."""
+LISTED_SHARED_FLAGS = ("--filename", "--against", "--provider")
 
 
 @options.command

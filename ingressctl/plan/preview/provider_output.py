@@ -10,8 +10,10 @@ import difflib
 from collections.abc import Iterator, Mapping
 from datetime import datetime
 
+from ingressctl.api.formats.durations import parse_seconds
 from ingressctl.api.records import Record, replace
 from ingressctl.api.refs import Raw, Ref, owner_of, ref_of
+from ingressctl.core.kinds import SERVICE
 from ingressctl.core.model import (
     External,
     Filter,
@@ -24,7 +26,7 @@ from ingressctl.core.model import (
     SetHeaders,
     Target,
 )
-from ingressctl.core.provider import Provider
+from ingressctl.core.provider import Provider, get_traits
 from ingressctl.core.results.outcome import Finding, ReconcileFailure
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Reader, Snapshot
@@ -80,6 +82,11 @@ def render(
         for result in simulation.steps
         for obj in _list_managed_objects(result, simulation.snapshot, settings)
     }
+    # Beside its xDS resources, the built-in gateway has only the Services that are its aliases.
+    if any(map(is_served_by_xds, simulation.steps)) and all(
+        ref.group_kind == SERVICE for ref in objects
+    ):
+        return _render_xds(overlaid, replace(settings, provider=XDS), now, providers)
     return RenderResult(
         settings.provider,
         tuple(objects[ref] for ref in sorted(objects, key=_get_sort_key)),
@@ -89,6 +96,11 @@ def render(
         simulation.snapshot,
         simulation,
     )
+
+
+def is_served_by_xds(result: pipeline.ReconcileResult) -> bool:
+    """Return whether the built-in gateway is the provider of an owner's routes."""
+    return result.outcome.provider == XDS and bool(result.output.routes)
 
 
 def _list_managed_objects(
@@ -147,8 +159,11 @@ def compare(
     providers: Mapping[str, Provider],
 ) -> tuple[HostDifference, ...]:
     """Return the differences between two outputs, sorted by host."""
-    first_rules = _group_rules_by_host(_build_table(first, settings, providers))
-    second_rules = _group_rules_by_host(_build_table(second, settings, providers))
+    tables = [_build_table(rendering, settings, providers) for rendering in (first, second)]
+    # Istio has no default timeout, so leaving it out there means what 0s means elsewhere.
+    route_apis = [get_traits(providers[item.provider]).route_api for item in (first, second)]
+    unlimited = "" if "VirtualService" in route_apis else "0s"
+    first_rules, second_rules = (_group_rules_by_host(table, unlimited) for table in tables)
     found: list[HostDifference] = []
     for host in sorted({*first_rules, *second_rules}):
         left, right = first_rules.get(host, []), second_rules.get(host, [])
@@ -169,13 +184,13 @@ def _build_table(
     return providers[rendering.provider].read(rendering.objects, reads=reader)
 
 
-def _group_rules_by_host(table: Table) -> dict[str, list[str]]:
-    """Return each host's formatted rules in evaluation order."""
+def _group_rules_by_host(table: Table, unlimited: str) -> dict[str, list[str]]:
+    """Return each host's formatted rules in evaluation order. `unlimited` spells no timeout."""
     found: dict[str, list[str]] = {}
     for virtual_host in table.hosts:
         for host in virtual_host.hosts:
             lines = found.setdefault(host, [])
-            rules = _format_rules(replace(virtual_host, hosts=(host,)))
+            rules = _format_rules(replace(virtual_host, hosts=(host,)), unlimited)
             lines.extend(line for line in rules if line not in lines)
     for refusal in table.refusals:
         for host in refusal.hosts:
@@ -183,8 +198,12 @@ def _group_rules_by_host(table: Table) -> dict[str, list[str]]:
     return found
 
 
-def _format_rules(virtual_host: VirtualHost) -> Iterator[str]:
-    for rule, match in rule_coverage.list_applicable(virtual_host):
+def _format_rules(virtual_host: VirtualHost, unlimited: str) -> Iterator[str]:
+    for written, match in rule_coverage.list_applicable(virtual_host):
+        seconds = parse_seconds(written.timeout)
+        rule = replace(
+            written, timeout=f"{seconds:g}s" if seconds else written.timeout and unlimited
+        )
         yield f"{_format_match(match)} -> {_format_backends(rule)}{_format_actions(rule)}"
 
 

@@ -11,13 +11,14 @@ from ingressctl.api.refs import Ref
 from ingressctl.core import losses
 from ingressctl.core.findings import is_warning_or_error
 from ingressctl.core.snapshot import Reader
-from ingressctl.plan.preview.provider_output import RenderResult
+from ingressctl.plan.preview.provider_output import RenderResult, is_served_by_xds
 from ingressctl.plan.simulate import revision_history
 from ingressctl.reconcile.pipeline import ReconcileResult
 from ingressctl.sources import registry
 from ingressctl.sources.kserve.common import configuration
 
 _MAX_NAMES = 3
+_NEEDS_NO_OBJECT = "the built-in gateway needs no object; --provider envoy prints its configuration"
 
 
 def explain_missing_routes(result: RenderResult, reader: Reader) -> Iterator[str]:
@@ -25,7 +26,8 @@ def explain_missing_routes(result: RenderResult, reader: Reader) -> Iterator[str
     by_reason: dict[str, list[Ref]] = {}
     for step in _list_services(result):
         if "routes" not in reader.settings.write or not step.output.objects:
-            by_reason.setdefault(_find_reason(step, reader), []).append(step.ref)
+            reason = _NEEDS_NO_OBJECT if is_served_by_xds(step) else _find_reason(step, reader)
+            by_reason.setdefault(reason, []).append(step.ref)
     for reason, refs in by_reason.items():
         yield f"no route for {format_list(refs, _MAX_NAMES)}, because {reason}"
 

@@ -8,6 +8,8 @@ from ingressctl.api.formats.spelling import format_list
 from ingressctl.api.kserve import inferencegraphs, inferenceservices, rollouts
 from ingressctl.api.refs import Raw, Ref, annotations_of, labels_of, ref_of
 from ingressctl.core.kinds import KNATIVE_INGRESS, KNATIVE_SERVICE
+from ingressctl.core.model import HostGroup
+from ingressctl.core.table import Request, TableMatch, mismatch
 from ingressctl.plan.describe.tag_routes import TagRoute
 from ingressctl.plan.routing.proxy_routes import ServedRoutes
 
@@ -38,6 +40,29 @@ def format_change(before: Sequence[str], after: Sequence[str]) -> str:
 def format_host_count(hosts: Sequence[str]) -> str:
     """Return ``1 host`` or ``N hosts``."""
     return f"{len(hosts)} host{'' if len(hosts) == 1 else 's'}"
+
+
+def find_sample_target(served: ServedRoutes, hosts: Sequence[str]) -> Request | None:
+    """Return the shortest request that a public host routes. A shared host needs a path."""
+    public = frozenset(hosts)
+    groups = (
+        group for routes in served.routes.values() for route in routes for group in route.groups
+    )
+    requests = (
+        Request("GET", host.name, path, {})
+        for group in groups
+        for host in group.hosts
+        if host.name in public and host.kind == "exact"
+        for path in _iter_routed_paths(host.name, group)
+    )
+    return min(requests, key=lambda item: (len(item.path), len(item.host), item.host), default=None)
+
+
+def _iter_routed_paths(host: str, group: HostGroup) -> Iterator[str]:
+    for match in (match for rule in group.rules for match in rule.matches):
+        path = match.path.value if match.path and match.path.kind != "regex" else "/"
+        if not mismatch(TableMatch(match), Request("GET", host, path, {})):
+            yield path
 
 
 def format_tag(tag: TagRoute, proxy: str) -> str:

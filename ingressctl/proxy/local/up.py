@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import asyncio
 import contextlib
+import shlex
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass, field
 from datetime import UTC, datetime
@@ -405,9 +406,10 @@ class UpRunner:
         assert self.resource_cache is not None
         if models := model_host.find_models(self.resource_cache):
             self.info(messages.format_model_host(*models, self._port, netloc))
-        elif hosts:
+        elif sample := messages.find_sample_target(served, hosts):
             body = f" -d '{messages.SAMPLE_BODY}'" if self.backend_manager.has_graphs else ""
-            self.info(f"try: curl -H 'Host: {min(hosts, key=len)}'{body} http://{netloc}/")
+            url = shlex.quote(f"http://{netloc}{sample.path}")
+            self.info(f"try: curl -H 'Host: {sample.host}'{body} {url}")
         self._announce_https()
         self.info(f"metrics: http://{metrics.ADDRESS}:{self._metrics_port}{metrics.PATH}")
         routes = (route for owned in served.routes.values() for route in owned)

@@ -51,7 +51,8 @@ def reconcile(scope: ServiceScope, now: datetime) -> ComponentsResult:
     except ComponentError as error:
         component_failures.record(scope, result, error)
     except naming.InvalidNameError as error:
-        component_failures.record(scope, result, ComponentError(str(error)))
+        failure = ComponentError(str(error), remedy=naming.suggest_fix(error))
+        component_failures.record(scope, result, failure)
     else:
         result.deletes = _list_stale_workloads(scope, result)
     handover.reconcile(scope, result, now)  # some of those must stay while they serve

@@ -62,6 +62,7 @@ _CLOSED_HOSTS = (
     codes.TAG_HAS_NO_HOST,
     codes.GATEWAY_REQUIRES_LOGIN,
     codes.HOST_STAYS_WITH_CLASS,
+    codes.ISTIO_ROUTE_OVER_OTHER_LAYER,
     codes.GRAPH_NOT_PUBLISHED,
 )
 """A host is less open than its owner may expect. Closing one that answered has its own finding."""
@@ -80,6 +81,7 @@ _ADVICE = (
     codes.AGENT_MISSES_HTTP_PORT,
     codes.STEP_CALLS_PUBLIC_HOST,
     codes.HANDOVER_RESTARTS_ROUTER,
+    codes.GATE_MISSES_GRPC_ERRORS,
     codes.PLAN_REACHES_PODS,
     codes.RELEASE_REJECTS_UPDATES,
 )

@@ -25,6 +25,8 @@ def folder(tmp_path, monkeypatch):
 
 def build_config(namespace="kserve", domain="example.com"):
     ingress = {"ingressGateway": "knative-serving/knative-ingress-gateway", "ingressDomain": domain}
+    ingress["localGateway"] = "knative-serving/knative-local-gateway"
+    ingress["localGatewayService"] = "knative-local-gateway.istio-system.svc.cluster.local"
     return {
         "apiVersion": "v1",
         "kind": "ConfigMap",

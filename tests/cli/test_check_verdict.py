@@ -102,6 +102,13 @@ def test_a_state_without_a_change_fails_only_for_errors():
     assert run(*words, "--fail-on=harm").code == 1
 
 
+def test_exported_services_without_a_baseline_fail_only_for_errors():
+    private, route = HARMS["leak"][2]
+    exported = private | {"status": {"conditions": [{"type": "Ready", "status": "True"}]}}
+    result = check(None, [exported, route], "--setup=ingressctl", "--provider=istio")
+    assert (result.code, "warning [" in result.out) == (0, True)
+
+
 def test_the_level_error_passes_a_harmful_warning():
     assert check_harm("lost URL", "--fail-on=error").code == 0
 
@@ -145,6 +152,14 @@ def test_a_provider_does_not_say_who_runs_the_pods():
     _, old, new = HARMS["outage"]
     result = check(old, new, "--provider=istio")
     assert (result.code, "--setup beside the check fails" in result.out) == (1, True)
+
+
+def test_a_configured_provider_rules_out_kserve_alone():
+    provider = '--set=inferenceservice-config.ingress.provider={"Standard": "istio"}'
+    result = check(
+        None, [service(annotations={"ingressctl.dev/https-redirect": "false"})], provider
+    )
+    assert (result.code, "IC1710" in result.out) == (0, False)
 
 
 def test_a_change_that_is_safe_in_every_setup_passes_on_a_guess():

@@ -168,7 +168,7 @@ def isvc(mode):
 
 def test_a_private_route_without_a_host_does_not_serve_the_name_of_another_service():
     objects = [*PROTECTED, isvc("Standard")]
-    assert check(objects) == []
+    assert check(objects, "--setup=routes") == []
     out = offline(objects, "explain", "http://iris-predictor.lab.svc.cluster.local/v1/models").out
     assert "lab/inner" not in out
     own = "http://inner-istio.lab.svc.cluster.local/lab/chat/v1/completions"

@@ -101,7 +101,7 @@ def command(
     with diagnostics.handle_errors(output_flags) as printer:
         with printer.defer_notices(), printer.count_unrelated_notices(show_all=show_all):
             given = Flags(input_flags, reconcile_flags, provider_flags, base, exit_flags, prune)
-            flags = _pass_old_warnings(project_flags.apply(given, printer))
+            flags = project_flags.apply(given, printer)
             tokens = acceptance.parse_tokens(accept or ())
             # Only a simulation yields the old findings, which JSON always lists.
             may_skip = not (show_all or output_format == "json")
@@ -110,6 +110,7 @@ def command(
             checked = list(
                 _check_each(flags, printer, may_skip=may_skip, is_brief=is_brief, show_all=show_all)
             )
+            flags = _pass_old_warnings(flags, [report for report, _ in checked])
             reports, token = results.accept(checked, tokens, flags, printer)
             results.print_reports(reports, token, flags, output_format, printer, show_all=show_all)
         if output_format != "json" and (results.has_file_baseline(flags) or reports[1:] or token):
@@ -120,9 +121,10 @@ def command(
         diagnostics.exit_command(failed=False, findings=introduced, exit_flags=flags.exit)
 
 
-def _pass_old_warnings(flags: Flags) -> Flags:
+def _pass_old_warnings(flags: Flags, reports: list[Report]) -> Flags:
     """Without a change, every finding is an old problem, so only errors fail by default."""
-    if flags.has_change or "fail_on" in flags.reconcile.given:
+    is_default = flags.exit.fail_on == "harm" and "fail_on" not in flags.reconcile.given
+    if not (is_default and reports) or any(report.is_change for report in reports):
         return flags
     return replace(flags, exit=replace(flags.exit, fail_on="error"))
 
@@ -153,16 +155,31 @@ def _check_each(
     for loaded in contexts:
         require_permission(loaded)
         context, comparison = _check_change(loaded, flags, printer, show_all=show_all)
-        if flags.has_change and flags.exit.fail_on != "error":
+        is_change = _is_change(context, flags)
+        if is_change and flags.exit.fail_on != "error":
             comparison = _add_other_setups(comparison, context, flags, show_all=show_all)
         if is_brief:
             comparison = results.fold_assumptions(comparison, printer)
         found = results.list_acceptable(comparison, flags)
-        has_token = found and results.offers_token(found, flags)
+        has_token = found and is_change and results.offers_token(found, flags)
         facts = list(acceptance.describe_change(context, found)) if has_token else []
-        yield Report(context.environment, comparison, _should_compare(context)), facts
+        yield Report(context.environment, comparison, _should_compare(context), is_change), facts
     for name in unchanged:
         yield Report(name, Comparison((), (), ()), has_baseline=True, is_simulated=False), []
+
+
+def _is_change(context: CommandContext, flags: Flags) -> bool:
+    """Return whether the input is something to apply, and not a cluster or an export to inspect."""
+    if not (flags.input.has_files or flags.reconcile.set):
+        return False
+    if _should_compare(context) or results.has_file_baseline(flags):
+        return True
+    services = [
+        item.ref
+        for item in context.overlay.inputs
+        if item.ref.group_kind == kinds.INFERENCE_SERVICE
+    ]
+    return not (services and context.overlay.exported.issuperset(services))
 
 
 def _check_change(

@@ -30,11 +30,6 @@ class Flags(Record):
     """The entries of `exit.ignore` that come from the file. Most changes do not need them."""
     project: Project = msgspec.field(default_factory=Project)
 
-    @property
-    def has_change(self) -> bool:
-        """Whether there are files or settings to apply, instead of only a state to inspect."""
-        return self.input.has_files or bool(self.reconcile.set)
-
 
 def apply(flags: Flags, printer: Printer) -> Flags:
     """Return the flags, with the project's in place of the defaults. Raises CommandError."""

@@ -29,7 +29,7 @@ def offers_token(acceptable: list[Finding], flags: Flags) -> bool:
     """Return whether the change can be accepted. Outside a review, only harmful warnings can."""
     warnings = (item for item in acceptable if table.get_level(item) == "warning")
     is_stopped = flags.exit.fail_on == "harm" and any(map(table.is_harmful, warnings))
-    return has_file_baseline(flags) or (flags.has_change and is_stopped)
+    return has_file_baseline(flags) or is_stopped
 
 
 def fold_assumptions(comparison: Comparison, printer: console.Printer) -> Comparison:

@@ -9,7 +9,7 @@ from ingressctl.cli.inputs.command_context import CommandContext
 from ingressctl.core import findings as table
 from ingressctl.core.results.outcome import Finding
 from ingressctl.finding_codes import codes
-from ingressctl.plan.installation import setup_detection
+from ingressctl.plan.installation import kserve_differences, setup_detection
 
 _Problem = tuple[str, tuple[Ref, ...]]
 """A finding's code and its main object. Its message can differ between set-ups."""
@@ -30,6 +30,8 @@ def iter_findings(
     known = set(map(_identify, filter(table.is_harmful, introduced)))
     found: dict[_Problem, dict[str, Finding]] = {}
     for setup, build_context in context.other_setups.items():
+        if setup == "kserve" and _selects_provider(context):
+            continue
         for finding in filter(table.is_harmful, check(build_context())):
             # An object that only KServe can serve shows that KServe's controller for it runs.
             if _identify(finding) not in known and finding.code != codes.OBJECT_NEEDS_KSERVE:
@@ -44,6 +46,12 @@ def iter_findings(
             other=code,
             problem=table.format_message(first),
         )
+
+
+def _selects_provider(context: CommandContext) -> bool:
+    """Only ingressctl reads that setting, so it rules out KServe alone, as --provider does."""
+    reader = context.read(context.overlay.snapshot)
+    return "ingress.provider" in kserve_differences.list_names(reader, context.overlay.base)
 
 
 def _identify(finding: Finding) -> _Problem:

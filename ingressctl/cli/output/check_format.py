@@ -37,6 +37,8 @@ class Report(Record):
     environment: str
     comparison: Comparison
     has_baseline: bool
+    is_change: bool = True
+    """Whether the input is to be applied, rather than a state whose problems are all old."""
     accepted: tuple[Finding, ...] = ()
     is_simulated: bool = True
 

@@ -5,6 +5,8 @@ The expressions used in KServe-compatible mode must be identical to KServe's.
 
 from __future__ import annotations
 
+import re
+
 from ingressctl.api.kserve.inferenceservices import InferenceService
 from ingressctl.api.kserve.releases import Feature
 from ingressctl.api.records import replace
@@ -42,6 +44,8 @@ def build_exact_explain_matches(model: str, reader: Reader) -> tuple[Match, ...]
 
 def build_path_explain_regex(path: str, reader: Reader) -> str:
     """Return the regex for explain requests under `path`. Group 1 is the remainder."""
+    if reader.is_enabled(Switch.VALIDATE_PATH_TEMPLATE):
+        path = re.escape(path).replace(r"\-", "-")  # KServe reads the path as a pattern
     return path + (
         PATH_EXPLAIN_ANY_NAME if reader.is_enabled(Switch.MATCH_GRPC_AND_EXPLAIN) else PATH_EXPLAIN
     )

@@ -17,6 +17,8 @@ SETTLE_SECONDS = 5.0
 ACTIVATOR_ADDRESS = "10.0.1.1"
 ROUTER_IMAGE = "router"
 ADDED_GATEWAY = "gateways/added"
+ADDED_CLASS = "added"
+"""The name by which an Ingress selects `ADDED_GATEWAY`."""
 PUBLIC_GATEWAY, STAFF_GATEWAY = "gateways/public", "gateways/staff"
 
 _ENVOY = Ref(*SERVICE, "ingressctl", "ingressctl-gateway")

@@ -14,6 +14,7 @@ from tests.simulator.cluster import Cluster
 from tests.simulator.final_state import LONGEST_WAIT_SECONDS
 from tests.simulator.history import History, Run
 from tests.simulator.installations import (
+    ADDED_CLASS,
     ADDED_GATEWAY,
     CLASSES,
     PUBLIC_GATEWAY,
@@ -74,8 +75,10 @@ class MovingInstallation(Installation):
         return [network, *objects]
 
     def build_domain_config(self, domain="example.com", **more):
-        key = "ingressClassName" if self.added == "ingress" else "kserveIngressGateway"
-        more[key] = ADDED_GATEWAY
+        if self.added == "ingress":
+            more["ingressClassName"] = ADDED_CLASS
+        else:
+            more["kserveIngressGateway"] = ADDED_GATEWAY
         if BEFORE < self.stage < DROPPED:
             more["additionalProviders"] = [self.provider, self.added]
         if self.stage >= PRIMARY:

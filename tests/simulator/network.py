@@ -10,7 +10,7 @@ from ingressctl.core.model import External
 from ingressctl.core.results.probes import ProbeResult
 from ingressctl.core.route_format import parse_service
 from ingressctl.core.table import Request
-from tests.simulator.installations import ADDED_GATEWAY, STAFF_GATEWAY
+from tests.simulator.installations import ADDED_CLASS, ADDED_GATEWAY, STAFF_GATEWAY
 from tests.simulator.pods import NEVER
 
 PREDICT = "/v1/models/m:predict"
@@ -93,7 +93,10 @@ class Network:
         gateway = self._cluster.envoy if listener.is_envoy else self._cluster.gateway
         if listener.is_added:
             gateway = self._cluster.added_gateway
-        request = Request("POST", message.host, message.path, message.headers, listener.entry)
+        entry = listener.entry
+        if entry == ADDED_GATEWAY and self._cluster.installation.added == "ingress":
+            entry = ADDED_CLASS
+        request = Request("POST", message.host, message.path, message.headers, entry)
         hop = gateway.find_table(message.host).find_hop(request)
         if hop is None:
             return message.fail(404, f"{listener.entry} has no route for {message.host}")

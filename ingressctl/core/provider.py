@@ -12,6 +12,7 @@ from typing import TYPE_CHECKING, Any, Literal, Protocol, get_args, runtime_chec
 
 from typing_extensions import TypeVar
 
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Kind, Owner, Raw, Ref
 from ingressctl.api.schemas.acceptance import generated
 from ingressctl.core.model import Route
@@ -139,6 +140,26 @@ def validate_output(output: ProviderOutput) -> ProviderOutput:
     if rejection is None:
         return output
     return reject_routes(output.owner, rejection.message, rejection.reason)
+
+
+def validate_prediction(output: ProviderOutput) -> ProviderOutput:
+    """Validate our model of another controller's routes, which only a size limit makes fail.
+
+    Any other error may lie in the model or in a partial copy of that controller's configuration.
+    """
+    rejection = generated.find_rejection(output.objects)
+    if rejection is None:
+        return output
+    if rejection.exceeds_limit:
+        return reject_routes(output.owner, rejection.message)
+    note = Finding.of(
+        codes.INVALID_ROUTE,
+        output.owner.ref,
+        judge=rejection.judge,
+        text=f"the predicted {rejection.ref} for {rejection.error.message}",
+        remedy=rejection.error.remedy,
+    )
+    return replace(output, findings=(*output.findings, note.lower_if(is_minor=True)))
 
 
 def concat_outputs(emissions: Iterable[ProviderOutput]) -> ProviderOutput:

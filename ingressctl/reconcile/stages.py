@@ -15,7 +15,12 @@ from datetime import datetime
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Owner, Raw, Ref, is_terminating, owner_of, ref_of, uid_of
 from ingressctl.core import losses
-from ingressctl.core.provider import ProviderOutput, empty_output, validate_output
+from ingressctl.core.provider import (
+    ProviderOutput,
+    empty_output,
+    validate_output,
+    validate_prediction,
+)
 from ingressctl.core.results.outcome import PRUNE_PUBLIC, Outcome
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.interface import Reconcile
@@ -86,7 +91,8 @@ def translate(restricted: Restricted, reader: Reader, now: datetime) -> Translat
     built, served = restricted.built, restricted.served
     output = _emit(served.outcome, built.policy, reader)
     if built.policy.translator is Translator.PROVIDER:  # a source validates what it translates
-        output = validate_output(output)
+        is_own = reader.settings.controller.routes.has_exact_simulation
+        output = validate_output(output) if is_own else validate_prediction(output)
     if output.failure:
         failed = replace(built, outcome=_mark_provider_failed(built.outcome, output))
         return Translated(built, restrict(failed, reader, now).served, output)

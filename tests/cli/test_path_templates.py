@@ -48,3 +48,17 @@ def test_a_path_is_no_regular_expression(tmp_path):
     flags = write(tmp_path, "/c++/(v1)", "Knative", explainer=POD)
     url = "http://example.com/c++/(v1)/lab/oak/v1/models/oak:explain"
     assert "oak-explainer.lab" in run("explain", url, *flags, "--provider", "istio").out
+
+
+@pytest.mark.parametrize(
+    ("setup", "expected"), [("ingressctl", "error [IC4160]"), ("kserve", "info [IC3328]")]
+)
+def test_an_invalid_gateway_stops_only_the_routes_that_ingressctl_writes(tmp_path, setup, expected):
+    flags = (
+        "--setup",
+        setup,
+        "--set",
+        "inferenceservice-config.ingress.ingressGateway=kserve/my.edge",
+    )
+    done = run("check", *write(tmp_path, "", "Knative"), *flags, "--fail-on", "info")
+    assert expected in done.out

@@ -8,15 +8,33 @@ from typing import NamedTuple
 import orjson
 
 from ingressctl.api import limits
-from ingressctl.api.refs import Raw, kind_of, ref_of
+from ingressctl.api.refs import Raw, Ref, kind_of, ref_of
+from ingressctl.api.refusals import FieldError
 from ingressctl.api.schemas.acceptance import kinds, schema
 
 
 class Rejection(NamedTuple):
-    """Why a cluster would reject an object, as the reason and message of a condition."""
+    """An object, the component that would reject it, and its first error."""
 
-    reason: str
-    message: str
+    ref: Ref
+    judge: str
+    error: FieldError
+
+    @property
+    def exceeds_limit(self) -> bool:
+        """Whether a field is only too large."""
+        return schema.is_size_error(self.error)
+
+    @property
+    def reason(self) -> str:
+        """The reason for the owner's condition."""
+        return "RouteLimitExceeded" if self.exceeds_limit else "InvalidRoute"
+
+    @property
+    def message(self) -> str:
+        """The message for the owner's condition and finding."""
+        text = f"{self.ref}: {self.judge} would reject {self.error.message}; {self.error.remedy}"
+        return limits.shorten(text)
 
 
 def find_rejection(objects: Iterable[Raw]) -> Rejection | None:
@@ -28,7 +46,5 @@ def find_rejection(objects: Iterable[Raw]) -> Rejection | None:
             continue
         # The cluster gets JSON, in which a plugin's enumeration or other subclass is a plain value.
         for error in schema.validate(orjson.loads(orjson.dumps(obj)), found.schema):
-            reason = "RouteLimitExceeded" if schema.is_size_error(error) else "InvalidRoute"
-            message = f"{ref_of(obj)}: {found.judge} would reject {error.message}; {error.remedy}"
-            return Rejection(reason, limits.shorten(message))
+            return Rejection(ref_of(obj), found.judge, error)
     return None

@@ -45,7 +45,7 @@ def check(context: KServeContext) -> Iterator[Finding]:
         yield from _check_path_template(service, context)
     yield from _check_gateway_mismatch(context)
     for ref, step in context.steps.items():
-        if ref.group == INFERENCE_SERVICE[0] and step.output.objects:
+        if ref.group == INFERENCE_SERVICE[0] and (step.output.objects or step.output.failure):
             yield from dict.fromkeys(_check_gateway_names(ref, step.outcome, context))
 
 

@@ -88,13 +88,23 @@ def format_unified(item: Change, *, margin: str = "", context: int = 3) -> list[
     if item.action != "changed":
         mark, value = MARKS[item.action], after or before
         return yaml_writer.dump_lines(value, ordered=True, margin=f"{margin}{mark}")
-    old, new = _to_lines(before), _to_lines(after)
+    hunks = _format_hunks(_to_lines(before), _to_lines(after), context)
+    return [f"{margin}{text}" for text in hunks]
+
+
+def format_texts(old: Sequence[str], new: Sequence[str], *, context: int) -> Iterator[str]:
+    """Yield the hunks of a unified diff of plain lines."""
+    left, right = ([yaml_writer.Line(text, "") for text in lines] for lines in (old, new))
+    return _format_hunks(left, right, context)
+
+
+def _format_hunks(
+    old: Sequence[yaml_writer.Line], new: Sequence[yaml_writer.Line], context: int
+) -> Iterator[str]:
     matcher = LineMatcher([line.text for line in old], [line.text for line in new])
-    return [
-        f"{margin}{text}"
-        for group in matcher.get_grouped_opcodes(context)
-        for text in (_format_hunk_header(group, old, new), *_format_hunk(group, old, new))
-    ]
+    for group in matcher.get_grouped_opcodes(context):
+        yield _format_hunk_header(group, old, new)
+        yield from _format_hunk(group, old, new)
 
 
 def _format_hunk(

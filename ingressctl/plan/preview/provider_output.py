@@ -6,7 +6,6 @@ that a provider cannot express are reported as findings.
 
 from __future__ import annotations
 
-import difflib
 from collections.abc import Iterator, Mapping
 from datetime import datetime
 
@@ -33,6 +32,7 @@ from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.core.table import Table, TableMatch, TableRule, VirtualHost
 from ingressctl.plan.checks import finding_report, rule_coverage
 from ingressctl.plan.manifests.overlay import Overlay
+from ingressctl.plan.preview import diff
 from ingressctl.plan.routing import knative_ingresses, proxy_routes
 from ingressctl.plan.simulate import engine, prediction
 from ingressctl.providers.envoy import config_dump, snapshot
@@ -168,10 +168,7 @@ def compare(
     for host in sorted({*first_rules, *second_rules}):
         left, right = first_rules.get(host, []), second_rules.get(host, [])
         if left != right:
-            lines = difflib.unified_diff(
-                left, right, first.provider, second.provider, "", "", 9, ""
-            )
-            found.append(HostDifference(host, tuple(lines)[2:]))
+            found.append(HostDifference(host, tuple(diff.format_texts(left, right, context=9))))
     return tuple(found)
 
 

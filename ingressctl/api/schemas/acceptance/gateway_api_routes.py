@@ -55,6 +55,8 @@ def _require_variant(fields: Mapping[str, str], discriminator: str = "type") -> 
 
     def check(union: Raw) -> Iterator[Problem]:
         kind = union[discriminator]
+        if union.keys() == {discriminator, fields.get(kind)}:
+            return
         for name, field in fields.items() if kind in fields else ():
             if name == kind and field not in union:
                 yield Problem(f"has {discriminator} {kind} but no {field}", f"set {field}")
@@ -83,6 +85,8 @@ def _check_service_port(backend: Raw) -> Iterator[Problem]:
 
 def _check_parents(parents: list[Raw]) -> Iterator[Problem]:
     """Only the experimental channel lets the port distinguish two references to a parent."""
+    if len(parents) < 2:
+        return
     by_parent = defaultdict(list)
     for parent in parents:
         by_parent[parent["group"], parent["kind"], parent.get("namespace"), parent["name"]].append(
@@ -124,6 +128,8 @@ def _check_method_match(match: Raw) -> Iterator[Problem]:
 
 
 def _check_timeouts(timeouts: Raw) -> Iterator[Problem]:
+    if "backendRequest" not in timeouts:
+        return
     texts = [timeouts.get(name, "") for name in ("request", "backendRequest")]
     if all(re.fullmatch(_DURATION_PATTERN, text) for text in texts):
         request, backend = map(durations.parse_nanoseconds, texts)

@@ -172,11 +172,11 @@ def unique(what: str, key: Callable[[Any], Hashable] | None = None) -> Rule:
 
 
 def _limit_size(least: int, most: int, unit: str) -> Rule:
-    def check(value: Any) -> Iterator[Problem]:
-        if len(value) < least:
-            yield Problem("is empty", "give it a value, or omit it if it is optional")
-        elif len(value) > most:
-            yield Problem(f"has {len(value)} {unit}", f"{_USE_AT_MOST}{most}")
+    def check(value: Any) -> tuple[Problem, ...]:
+        size = len(value)
+        if size < least:
+            return (Problem("is empty", "give it a value, or omit it if it is optional"),)
+        return (Problem(f"has {size} {unit}", f"{_USE_AT_MOST}{most}"),) if size > most else ()
 
     return check
 
@@ -229,7 +229,10 @@ def _visit(value: Any, schema: Schema, path: str, errors: list[FieldError]) -> A
 
 
 def _apply(rules: tuple[Rule, ...], value: Any) -> list[Problem]:
-    return [problem for rule in rules for problem in rule(value)]
+    problems: list[Problem] = []
+    for rule in rules:
+        problems += rule(value)
+    return problems
 
 
 _apply_to_scalar = lru_cache(maxsize=4096)(_apply)
@@ -245,7 +248,10 @@ def _visit_mapping(value: Raw, schema: Schema, path: str, errors: list[FieldErro
         inner = value.get(name)
         if inner is None:
             inner = field.default
-        if inner is not None:
+        is_text = type(inner) is str and field.type_name == "a string"
+        if is_text and not _apply_to_scalar(field.rules, inner):  # most values end here
+            visited[name] = inner
+        elif inner is not None:
             visited[name] = _visit(inner, field, f"{path}.{name}", errors)
         elif name in schema.required:
             errors.append(_to_error(path, Problem(f"has no {name}", f"set {name}")))

@@ -552,7 +552,8 @@ EDIT_OVERLOADS_STABLE = define(
     "become ready",
 )
 """Cause: The stable version has given up pods during a rollout, and the change ends that rollout in
-one move. It removes the plan, or in Standard mode it removes the canary or replaces its model.
+one move. It removes the plan, or in Standard mode it removes the canary or replaces its model. The
+traffic would wait for the pods, but the switch `gradual-stable-scale-down` is off.
 
 Example: Under a full quota, the canary has three of four pods, and a commit replaces its model.
 

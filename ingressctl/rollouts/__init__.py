@@ -3,6 +3,7 @@
     verdicts       which state the manifest's model is in: new, accepted or rejected
     sizing         each version's pods and share, from its `pools`, the `need` and the `exchange`
     last_pod       the exchange of a service's only pod
+    room           the one rule by which a version without traffic gives up its pods
     step_machine   whether a rollout waits, checks its gates, advances or rolls back,
                    and how long it waits for `hanging_requests`
     gate_checks    what a gate asks for, and how a check counts toward the plan's limits

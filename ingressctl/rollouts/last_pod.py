@@ -23,6 +23,10 @@ _CONSENT = Wait(
     "the owner's consent to stop the service's only pod, which no new edit of the spec asks for; "
     "to go ahead, raise attempt in the plan",
 )
+_NO_STEP = Wait(
+    Reason.CONFIGURATION,
+    "a step above 0%, because the canary can get the only pod only with all traffic",
+)
 
 
 def stop_stable(size: Size, now: datetime) -> Size:
@@ -64,14 +68,15 @@ def decide(split: Split, size: Size, now: datetime) -> Sizing:
 
 def _may_keep_pod(split: Split) -> bool:
     """A canary that serves keeps its pod when it is replaced by anything but its owner's edit."""
-    if split.is_returning and split.is_gradual and not split.weight:
-        return split.is_open and not split.may_stop_canary
-    return split.is_open
+    is_replaced = split.is_returning and split.is_gradual and not split.weight
+    return split.is_open and split.is_wanted and not (is_replaced and split.may_stop_canary)
 
 
 def _prepare(split: Split, result: Sizing) -> Sizing:
     if not split.is_open:
         return result
+    if not split.is_wanted:
+        return replace(result, wait=result.wait or _NO_STEP)
     if split.may_stop_stable:
         return replace(result, is_stop_due=True)
     return replace(result, wait=result.wait or _CONSENT)

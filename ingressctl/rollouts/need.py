@@ -20,24 +20,35 @@ from ingressctl.rollouts.pools import Pool, Split, divide_up
 
 def measure(split: Split, size: Size, now: datetime, *, is_resting: bool) -> Size:
     """Return the size with its `needed`, `measured` and `initial` up to date."""
-    stable = split.stable
-    measured = max(size.measured, _read_stable(split, size, is_resting=is_resting))
-    needed = max(size.needed, measured, _read_canary(split, size, is_resting=is_resting))
-    needed = max(needed, _read_both(split, size))
-    is_stable_free = is_resting and stable.desired > stable.floor and not split.is_returning
-    if is_stable_free and split.served < FULL_PERCENT:
-        measured = _count_most(stable, FULL_PERCENT - split.served)
-    if not split.is_open:  # a slow canary must not delay its own rollback
-        needed = measured
-    if is_resting and _was_capped(split, size, now):
-        needed = min(needed, size.needed)  # no autoscaler could show that it is too high
-    elif is_resting or not split.can_scale:
-        needed = min((needed, *_list_upper_limits(split, size)))
-    needed = stable.limit(max(needed, stable.minimum, 1))
+    measured = _measure_stable(split, size, is_resting=is_resting)
+    shown = _count_shown(split, size, measured, is_resting=is_resting)
+    limited = min((shown, *_list_upper_limits(split, size, now, is_resting=is_resting)))
+    needed = split.stable.limit(max(limited, split.stable.minimum, 1))
     if split.served:
         return replace(size, needed=needed, measured=min(measured, needed))
-    measured = needed if needed > stable.minimum else 0
-    return replace(size, needed=needed, measured=measured, initial=needed)
+    above_minimum = needed if needed > split.stable.minimum else 0
+    return replace(size, needed=needed, measured=above_minimum, initial=needed)
+
+
+def _measure_stable(split: Split, size: Size, *, is_resting: bool) -> int:
+    stable = split.stable
+    is_free = is_resting and stable.desired > stable.floor and not split.is_returning
+    if is_free and split.served < FULL_PERCENT:
+        return _count_most(stable, FULL_PERCENT - split.served)
+    return max(size.measured, _read_stable(split, size, is_resting=is_resting))
+
+
+def _count_shown(split: Split, size: Size, measured: int, *, is_resting: bool) -> int:
+    """Return the most that an autoscaler has shown. A slow canary must not delay its rollback."""
+    if split.is_open:
+        readings = (
+            read(split, size, is_resting=is_resting) for read in (_read_stable, _read_canary)
+        )
+        return max(size.needed, size.measured, *readings, _read_both(split, size))
+    # The canary was slow if the stable version's share of that need would have taken more pods.
+    share, was_open = FULL_PERCENT - split.served, size.basis is None or size.basis.is_open
+    is_slow = was_open and share and size.needed > _count_most(split.stable, share)
+    return measured if is_slow else max(size.needed, measured)
 
 
 def count_stable_need(split: Split, size: Size) -> int:
@@ -99,14 +110,13 @@ def _count_most(pool: Pool, share: int) -> int:
     return divide_up(pool.desired * FULL_PERCENT, share)
 
 
-def _was_capped(split: Split, size: Size, now: datetime) -> bool:
-    """An autoscaler shows the load only one window after its cap has ended."""
-    end = size.handover.capped_until if size.handover else None
-    return end is not None and now < end + split.window
-
-
-def _list_upper_limits(split: Split, size: Size) -> list[int]:
+def _list_upper_limits(split: Split, size: Size, now: datetime, *, is_resting: bool) -> list[int]:
     """Return the most pods that all traffic can take, by each autoscaler that is free to ask."""
+    if split.can_scale and not is_resting:
+        return []
+    capped_until = size.handover.capped_until if size.handover else None
+    if capped_until and now < capped_until + split.window:
+        return [size.needed]  # an autoscaler shows the load only one window after its cap has ended
     stable_share = FULL_PERCENT - split.served
     versions = ((split.stable, stable_share), (split.canary, split.served))
     limits = [

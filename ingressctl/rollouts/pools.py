@@ -31,6 +31,14 @@ class Pool(Value, frozen=True):
     """Whether no share can rise until it stops asking for the pods that it cannot get."""
     terminating: str = ""
     """The name of a pod that should have terminated by now."""
+    failure: str = ""
+    """Why a pod that has room cannot start, such as a download that keeps failing."""
+    is_stopped: bool = False
+
+    @property
+    def lacks_room(self) -> bool:
+        """Whether it asks for a pod that it may get if the other version gives one up."""
+        return self.shortage is not None and self.shortage.lacks_room
 
     def limit(self, pods: int) -> int:
         """Return as many of `pods` as the owner allows."""
@@ -46,6 +54,8 @@ class Split(Value, frozen=True):
     served: int
     is_open: bool
     """Whether the canary has traffic, or can still get some."""
+    is_wanted: bool = True
+    """Whether its last step asks for any traffic."""
     settled: int | None = None
     """An earlier share that gateways may still serve. No pod goes before its traffic has."""
     is_gradual: bool = True
@@ -105,6 +115,8 @@ class Sizing(Value, frozen=True):
     """The share of a replaced canary (`Size.leaving`), to which `canary` then applies."""
     is_stop_due: bool = False
     """Whether the stable version's last pod is to stop, once nothing needs its answers."""
+    stall: str = ""
+    """Why the canary for which a pod has stopped makes no progress, so that it must give up."""
 
 
 def divide_up(dividend: int, divisor: int) -> int:

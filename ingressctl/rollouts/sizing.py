@@ -1,20 +1,20 @@
 """Size a rollout's two versions, and limit each one's share to what its ready pods can carry.
 
 A rollout sets minima. Above them, each version follows its autoscaler up to the owner's maximum.
-The first row that applies gives the state:
+The first row that applies gives the state, and `room` then takes the pods of an idle version:
 
     State       When                              Stable's minimum    Canary's minimum
     LAST_POD    one pod, and `maxSurge: 0`        see `last_pod`
-    RELEASING   the rollout is over               the need, briefly   one pod, if it is rejected
+    RELEASING   the rollout is over               the need, briefly   one pod, for debugging
     ONE_POD     the need is one pod               the owner's         one pod, until it has started
     RETURNING   the share is above the weight     the need            what its share takes
     EXCHANGING  room is short; see `exchange`     what room allows    what room allows
     SURGING     otherwise                         the need            its weight's part of the need
 
 A rollout *rests* once no traffic has moved for `LONG_WAIT`, or for one autoscaler window if one
-version has all of it. Each version that waits for no pod then has at most the owner's minimum, and
-the need follows the autoscalers down. A higher `minReplicas` may have hidden the load. So one
-window after it is lowered, a short rest begins, at whose end the need is measured again.
+version has all of it. The need then follows the autoscalers down, and only a stable version that
+an abort would overload stays above the owner's minimum. A higher `minReplicas` may have hidden the
+load. So one window after it is lowered, a short rest begins, and the need is measured again.
 """
 
 from __future__ import annotations
@@ -23,12 +23,12 @@ from datetime import datetime
 from enum import Enum, auto
 from operator import floordiv
 
-from ingressctl.api.kserve.rollout_sizes import STOPPED, Basis, Scale, Size
+from ingressctl.api.kserve.rollout_sizes import Basis, Scale, Size
 from ingressctl.api.kserve.rollout_waits import LONG_WAIT, Reason, Wait
 from ingressctl.api.records import replace
 from ingressctl.api.traffic import FULL_PERCENT
 from ingressctl.finding_codes import codes
-from ingressctl.rollouts import exchange, last_pod, need
+from ingressctl.rollouts import exchange, last_pod, need, room
 from ingressctl.rollouts.pools import Sizing, Split, count_part, divide_up
 
 
@@ -62,8 +62,8 @@ def decide(split: Split, stored: Size | None, now: datetime) -> Sizing:
         case State.SURGING:
             result = _advance(split, _surge(split, size), now)
     if not split.can_scale:
-        result = Sizing(result.share, result.size, wait=result.wait)
-    return _complete(split, result, now)
+        return _complete(split, Sizing(result.share, result.size, wait=result.wait), now)
+    return _complete(split, room.assign(split, result, now), now)
 
 
 def find_state(split: Split, size: Size) -> State:
@@ -138,11 +138,16 @@ def _is_resting(size: Size, now: datetime) -> bool:
 
 
 def _surge(split: Split, size: Size) -> Sizing:
-    """Keep the stable version for a rollback. What it has given up stays so, to spare the room."""
-    stable, whole = split.stable, need.count_stable_need(split, size)
+    """Keep the stable version ready for all traffic, in the room that the canary leaves."""
+    stable, canary, whole = split.stable, split.canary, need.count_stable_need(split, size)
     for_its_share = count_part(whole, FULL_PERCENT - split.moved)
+    spare = size.needed if split.room is None else split.room - 1  # KServe needs the last pod
     held = min(stable.desired, stable.placed) if stable.shortage else stable.desired
-    kept = max(min(whole, held), for_its_share, stable.minimum)
+    if not canary.shortage:
+        has_its_pods = split.served and canary.placed >= max(size.wanted, canary.desired)
+        goal = size.needed if has_its_pods else stable.minimum
+        held = max(held, min(goal, stable.placed + max(spare, 0)))
+    kept = max(min(size.needed, held), for_its_share)
     if split.is_promoting:  # it is about to go, so raised bounds are only for the new version
         kept = min(kept, stable.desired, stable.ready)  # `desired` alone echoes the last minimum
     elif exchange.is_forbidden(split, size):
@@ -182,7 +187,8 @@ def _advance(split: Split, result: Sizing, now: datetime) -> Sizing:
     canary, size = split.canary, result.size
     assert size is not None
     is_resting = _is_resting(size, now) or bool(size.lowered_at and now >= size.lowered_at)
-    if is_resting and not (split.served and exchange.is_forbidden(split, size)):
+    is_reserve = exchange.is_forbidden(split, size) or _could_overload(split, size)
+    if is_resting and not (split.served and is_reserve):
         result = replace(result, stable=_lower(result.stable, split.stable.minimum))
     can_follow_load = not (canary.is_fixed or canary.shortage)
     if is_resting and split.served == split.weight > 0 and can_follow_load:
@@ -199,6 +205,13 @@ def _advance(split: Split, result: Sizing, now: datetime) -> Sizing:
     if result.share < split.weight or is_short:
         return replace(result, wait=_explain(split, size))
     return result
+
+
+def _could_overload(split: Split, size: Size) -> bool:
+    """Return whether the canary's autoscaler shows more traffic than its minimum carries."""
+    canary, is_lowered = split.canary, size.lowered_at is not None
+    is_busy = canary.desired > max(count_part(canary.minimum, split.served), 1)
+    return is_busy and split.follows_share and not (size.exchange_at or is_lowered)
 
 
 def _lower(scale: Scale | None, minimum: int) -> Scale | None:
@@ -259,8 +272,7 @@ def _return(split: Split, size: Size, now: datetime) -> Sizing:
 def _release(split: Split, size: Size, now: datetime) -> Sizing:
     """Keep the serving version at the need until its autoscaler has seen the whole load."""
     stable, is_resting = split.stable, _is_resting(size, now)
-    whole = size.needed if split.is_promoted else need.count_stable_need(split, size)
-    needed = stable.limit(max(whole, stable.minimum))
+    needed = stable.limit(max(size.needed, stable.minimum))
     kept = Size(
         needed,
         measured=needed if needed > stable.minimum else 0,
@@ -285,9 +297,7 @@ def _release(split: Split, size: Size, now: datetime) -> Sizing:
 
 
 def _leave(split: Split) -> Sizing:
-    """A version without traffic keeps one pod for debugging, if there is room for it."""
-    if split.has_no_spare:
-        return Sizing(0, canary=STOPPED)
+    """A version without traffic keeps one pod for debugging, unless `room` takes it."""
     canary = split.canary
     # Knative applies no minimum of 0 to a revision that is starting, so several first become one.
     pods = 1 if canary.placed > 1 else min(canary.minimum, canary.ready, 1)

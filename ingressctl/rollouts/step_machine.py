@@ -4,6 +4,7 @@ While a rollout is Progressing, `decide` takes the first of these that applies:
 
     the canary has crashed         roll back, unless the plan's limit allows another crash
     the only pod is to stop        have its answers recorded and the gates read, then stop it
+    the new pod has stalled        give the stable version its pod back
     a comparison is due            ask for it; `apply_comparison` records the result
     the canary is held             ask whether the gates can see, then go to the first step
     the canary or route is behind  wait, and roll back at the plan's ready timeout
@@ -55,6 +56,8 @@ def decide(state: RolloutState, check: GateCheck | None, now: datetime) -> Decis
         return Decision(progress)
     if state.is_stop_due:
         return _prepare_stop(state, check, now)
+    if state.stall and not state.is_stable_down:
+        return _give_pod_back(state, f"the new pod cannot start: {state.stall}", now)
     if progress.needs_comparison:
         return _wait_for_comparison(state, now)
     if progress.held and state.may_start:
@@ -263,10 +266,7 @@ def _is_costing_a_pod(state: RolloutState) -> bool:
 
 
 def _wait_during_outage(state: RolloutState, wait: Wait, now: datetime) -> Decision:
-    """Give the pod back at the timeout, whatever the canary waits for.
-
-    An accepted model cannot be rejected. It waits for its owner's next edit instead.
-    """
+    """Give the pod back at the timeout, whatever the canary waits for."""
     progress, message = state.progress, f"waiting for {wait.subject}"
     since = progress.waiting_since or now
     deadline = since + (state.plan.ready_timeout or DEFAULT_OUTAGE_TIMEOUT)
@@ -274,9 +274,14 @@ def _wait_during_outage(state: RolloutState, wait: Wait, now: datetime) -> Decis
     if now < deadline and not has_crashed:
         waiting = replace(rollouts.reset_clocks(progress), waiting_since=since, message=message)
         return Decision(waiting, deadline)
+    return _give_pod_back(state, message if progress.is_accepted else f"timed out {message}", now)
+
+
+def _give_pod_back(state: RolloutState, message: str, now: datetime) -> Decision:
+    """An accepted model cannot be rejected. It waits for its owner's next edit instead."""
+    progress = state.progress
     if not progress.is_accepted:
-        unstarted_spec = "" if state.has_started else state.spec_hash
-        return Decision(_roll_back(progress, f"timed out {message}", unstarted_spec))
+        return Decision(_roll_back(progress, message, "" if state.has_started else state.spec_hash))
     if progress.size and progress.size.is_stable_stopped:
         size = last_pod.restart_stable(progress.size, now)
         progress = replace(progress, size=size, waiting_since=None)

@@ -26,6 +26,8 @@ field F73:
 - "router-content-headers: the pattern also matches Accept-Encoding and content headers"
 field F74:
 - "graph-reject-cycles: the report also covers cycles"
+workload-render/canary-keda:
+- "gradual-stable-scale-down: the canary inherits the metrics that it lacks"
 workload-render/update-hpa-to-keda: &class-annotation
 - "sync-service-metadata: the Service has the autoscaler class annotation too"
 workload-render/update-keda-to-hpa: *class-annotation

@@ -199,6 +199,16 @@ async def test_the_pin_stays_until_both_controllers_follow(cluster, monkeypatch,
     assert cluster.get_percents() == {"predictor": 0, "transformer": None}
 
 
+async def test_under_a_full_quota_the_command_writes_the_hold_that_kserve_cannot(cluster):
+    cluster.store("RolledBack", predictor=3)
+    refusal = {"type": "Ready", "status": "False", "message": "forbidden: exceeded quota: gpus"}
+    cluster.set_status("InferenceService", "m", {"conditions": [refusal]})
+    assert ((await cluster.release(cluster.run_knative)).code, cluster.is_pinned()) == (0, False)
+    targets = route_pins.list_targets(cluster.server.get(KSERVICE, "m-predictor"))
+    assert targets == route_pins.build_targets("m-predictor-2", 100)
+    assert cluster.get_percents() == {"predictor": 0}
+
+
 async def test_a_name_too_long_for_a_hold_keeps_its_pin(cluster):
     cluster.store("RolledBack", predictor=3)
     cluster.set_status(ROUTE, "m-predictor", {"url": f"http://{'m' * 59}.example.com"})

@@ -94,7 +94,8 @@ class Api(Storage):
         if method == "GET" and not info.name:
             selector = selectors.parse(query.get("labelSelector", ""))
             found = self.select(info.place, info.namespace)
-            return {"items": [obj for obj in found if selector.selects(labels_of(obj))]}
+            items = [obj for obj in found if selector.selects(labels_of(obj))]
+            return {"metadata": {"resourceVersion": str(self.version)}, "items": items}
         if method == "GET":
             return self.get(info.key)
         name = info.name or body["metadata"]["name"]

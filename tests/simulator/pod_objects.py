@@ -19,12 +19,30 @@ def build_pod(pods, **meta):
     return build("v1", "Pod", pods.name, pods.deployment.namespace, meta=meta)
 
 
+def _build_failed_download(pods):
+    initializer = {
+        "name": "storage-initializer",
+        "restartCount": pods.restarts,
+        "state": {"waiting": {"reason": "CrashLoopBackOff"}},
+        "lastState": {"terminated": {"exitCode": 1, "message": "no such bucket"}},
+    }
+    server = {"name": "kserve-container", "state": {"waiting": {"reason": "PodInitializing"}}}
+    return {
+        "phase": "Pending",
+        "conditions": [{"type": "PodScheduled", "status": "True"}],
+        "initContainerStatuses": [initializer],
+        "containerStatuses": [server],
+    }
+
+
 def build_status(pods):
     if pods.lacks:
         refusal = {"status": "False", "reason": "Unschedulable", "message": NO_NODE}
         if pods.is_gated:
             refusal |= {"reason": "SchedulingGated", "message": GATED}
         return {"phase": "Pending", "conditions": [{"type": "PodScheduled", **refusal}]}
+    if pods.is_downloading:
+        return _build_failed_download(pods)
     container = {
         "name": pods.template["spec"]["containers"][0]["name"],
         "ready": pods.is_ready,

@@ -22,6 +22,7 @@ MANAGER = "kube-controller-manager"
 NEVER = math.inf
 PROGRESS_DEADLINE_SECONDS = 600
 BACKOFF_SECONDS = 10
+MAX_REPORTED_DOWNLOADS = 5
 DEFAULT_PORT = 8080
 
 
@@ -51,6 +52,8 @@ class Pod:
     A webhook can keep it at the first stage, and a scheduling gate at the second.
     """
     is_gated: bool = False
+    is_downloading: bool = False
+    """Whether its storage initializer fails, and is restarted."""
     restarts: int = 0
     started_at: str = ""
     changed_at: str = ""
@@ -87,6 +90,8 @@ class Pods:
         """The pods that each Deployment's load takes, as its HPA sees it."""
         self.refused, self.gated, self.without_nodes = set(), set(), set()
         """The versions whose new pods a webhook refuses, a queue holds, or no node type fits."""
+        self.missing_models = set()
+        """The versions whose download fails."""
         self.has_neighbor = False
         """Whether another team takes all room that is freed."""
         self._quota = self._nodes = math.inf
@@ -238,9 +243,13 @@ class Pods:
             current = sorted(current, key=lambda pods: (not pods.is_ready, bool(pods.lacks)))[:size]
             current += (self._create(deployment) for _ in range(size - len(current)))
             old = [pods for pods in before if pods.template != template and pods in self._completed]
+            if _has_no_surge(deployment):
+                old = old[: max(size - 1 - sum(pods.is_ready for pods in current), 0)]
+                current = current[: size - len(old)]
             is_updated = current[0].is_ready and all(
                 pods.is_ready or pods.lacks for pods in current
             )
+            is_updated = is_updated and len(current) == size
             self._sets[ref] = kept = current if is_updated else [*old[:size], *current]
             for pods in current:
                 self._place(pods)
@@ -290,7 +299,10 @@ class Pods:
     def _load(self, pods):
         pods.is_loading, pods.started_at = True, format_timestamp(self._api.now())
         seconds = self.start_seconds.get(pods.program.version, self.default_start_seconds)
-        if seconds == NEVER:
+        pods.is_downloading = pods.program.version in self.missing_models
+        if pods.is_downloading:
+            self._schedule(pods, min(BACKOFF_SECONDS * 2**pods.restarts, 300), self._retry_download)
+        if seconds == NEVER or pods.is_downloading:
             self.starting.discard(pods)
         else:
             self._schedule(pods, seconds + self._cluster.timing.draw_start(), self._become_ready)
@@ -318,9 +330,14 @@ class Pods:
         self._load(pods)
         self._sync_deployment(pods.deployment)
 
+    def _retry_download(self, pods):
+        if pods.restarts < MAX_REPORTED_DOWNLOADS:
+            self._restart(pods)
+
     def _replace(self, pods):
         self._sets[pods.deployment].remove(pods)
         self._stop(pods)
+        self._share_room()  # a pod that is already Pending gets the node
         self._sync_deployment(pods.deployment)
         if pods in self._completed:
             self._completed.update(self._sets.get(pods.deployment, ()))
@@ -445,6 +462,10 @@ class Pods:
             kind = ("discovery.k8s.io/v1", "EndpointSlice")
             obj = build(*kind, ref.name, ref.namespace, meta=meta, addressType="IPv4", **fields)
         self._api.put(obj, MANAGER)
+
+
+def _has_no_surge(deployment):
+    return deployment["spec"].get("strategy", {}).get("rollingUpdate", {}).get("maxSurge") == 0
 
 
 def _list_called_hosts(graph):

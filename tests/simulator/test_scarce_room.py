@@ -201,15 +201,8 @@ def test_a_replaced_canary_leaves_as_in_a_rollback(team, edit):
 
 
 @pytest.mark.parametrize("setup", ["alone-Standard"])
-def test_an_edit_that_cannot_be_spread_draws_a_warning_whose_remedy_works(team):
+def test_the_removal_of_a_canary_is_spread_and_draws_no_warning(team):
     load = exchange_until(team, 75)
-    team.canary = ""
-    with pytest.MonkeyPatch.context() as patch:
-        patch.setattr(team.cluster, "apply", lambda _: None)
-        assert "IC7225" in team.commit()
-    team.canary, team.plan["steps"] = "v2", [{"weight": 0}]
-    assert "IC7225" not in team.commit()
-    team.expect_shares({"v1": 100})
     team.canary = ""
     assert "IC7225" not in team.commit()
     finish(team, load, "v1")

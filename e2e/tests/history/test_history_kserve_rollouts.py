@@ -22,7 +22,8 @@ PODS = 3
 
 @pytest.fixture(scope="module")
 def images():
-    return kserve.list_images()
+    download = 'case "$1" in *mistyped*) echo "no such model"; exit 1;; esac'
+    return kserve.list_images() | {"storage-initializer": ["/bin/sh", "-c", download, "sh"]}
 
 
 @pytest.fixture(scope="module")
@@ -130,6 +131,7 @@ def test_an_only_pod_is_replaced_and_comes_back_after_a_wrong_model(shell):
     with team.serve(may_be_down=True):
         team.kubectl("create quota pods --hard=pods=1")
         team.ship("v2")
+        revert_a_mistyped_uri(shell, team)
         team.ship_bad("bad3")
         team.wait_for_pods({"v2": 1})
         assert "RolloutOutageEnded" in team.kubectl("get events")
@@ -137,16 +139,20 @@ def test_an_only_pod_is_replaced_and_comes_back_after_a_wrong_model(shell):
         leave_under_a_full_quota(shell, team)
 
 
-def leave_under_a_full_quota(shell, team):
-    """KServe cannot hold the rejected model back without room for a pod, so the pin must stay."""
-    failed_before = len(team.traffic.failures)
-    assert "BackoffLimitExceeded" in shell.run("! helm uninstall ingressctl -n rollouts 2>&1")
-    assert "room for one more pod" in team.kubectl("get events -o=json")
-    assert "route-pins" in shell.run("kubectl get mutatingwebhookconfigurations")
-    team.expect_only("v2")
+def revert_a_mistyped_uri(shell, team):
+    team.ship_bad("mistyped")
+    assert "download" in rollouts.read_progress(team.read()).message
+    pods = team.kubectl("get pods -o=name")
+    team.commit("v2")
+    for flags in ("", "--for rollout", "--for condition=Ready"):
+        shell.run(f"ingressctl wait isvc/iris -n single --timeout=2m {flags}")
+    assert team.kubectl("get pods -o=name") == pods
 
-    team.kubectl("""patch quota pods --patch='{"spec": {"hard": {"pods": "2"}}}'""")
-    shell.run("ingressctl release-rollouts")
+
+def leave_under_a_full_quota(shell, team):
+    """KServe cannot hold the rejected model back without room for a pod, so the hook does."""
+    failed_before = len(team.traffic.failures)
+    shell.run("helm uninstall ingressctl -n rollouts")
     assert rollout_holds.get_percent(team.read(), "predictor") == 0
     assert "route-pins" not in shell.run("kubectl get mutatingwebhookconfigurations")
     team.expect_only("v2")

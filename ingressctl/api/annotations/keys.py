@@ -2,6 +2,7 @@
 
 PREFIX = "ingressctl.dev/"
 
+ABORTED_GENERATION = "ingressctl.dev/aborted-generation"
 ALLOW_EDIT = "ingressctl.dev/allow-edit"
 APPROVE_CHANGE = "ingressctl.dev/approve-change"
 GRAPH_CHECKSUM = "ingressctl.dev/graph-checksum"

@@ -10,10 +10,11 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from ingressctl.api import dns
-from ingressctl.api.formats.mappings import get_mapping, get_text
+from ingressctl.api.formats.mappings import get_mapping, get_text, list_items
 from ingressctl.api.formats.merge_patch import apply_merge_patch
 from ingressctl.api.kserve import rollout_holds, rollout_pins, rollouts, route_pins
 from ingressctl.api.kserve.inferenceservices import PREVIOUS_TAG
+from ingressctl.api.kserve.rollout_waits import OVER_QUOTA
 from ingressctl.api.records import Record, replace
 from ingressctl.api.refs import Raw, ref_of
 
@@ -92,16 +93,25 @@ def set_holds(obj: Raw, components: Sequence[Pinned], held: frozenset[str]) -> R
     return obj
 
 
-def find_wait(component: Pinned, *, is_held: bool) -> str:
-    """Return what must happen before the pin can go, or ""."""
-    stable, name = component.stable, ref_of(component.service).name
+def is_blocked_by_quota(obj: Raw) -> bool:
+    """Return whether KServe cannot update a service, because Knative finds no room for a pod."""
+    conditions = list_items(obj.get("status"), "conditions")
+    return any(OVER_QUOTA in get_text(item, "message") for item in conditions)
+
+
+def is_written(component: Pinned, *, is_held: bool) -> bool:
+    """Return whether the traffic of the Knative Service is safe without the pin."""
     requested = route_pins.list_targets(component.service)
     named = {target.get("revisionName") for target in requested} - {None}
     if is_held:
-        is_written = named == {stable} and _list_serving(requested) == {stable}
-    else:
-        is_written = named <= {stable, component.latest}
-    if not is_written:
+        return named == {component.stable} == _list_serving(requested)
+    return named <= {component.stable, component.latest}
+
+
+def find_wait(component: Pinned, *, is_held: bool) -> str:
+    """Return what must happen before the pin can go, or ""."""
+    stable, name = component.stable, ref_of(component.service).name
+    if not is_written(component, is_held=is_held):
         return (
             f"KServe has not written revision {stable} to Knative Service {name}; check that its "
             "controller runs, and that the namespace's quota has room for one more pod"

@@ -67,6 +67,8 @@ class Edits(msgspec.Struct, frozen=True, omit_defaults=True):
     """The edit that the stable version has."""
     tried: str = ""
     """The last edit that has had its outage, or needed none."""
+    runtime: str = ""
+    """A hash of the runtime that the stable version has."""
 
 
 class Size(msgspec.Struct, frozen=True, omit_defaults=True, rename="camel"):
@@ -102,6 +104,8 @@ class Size(msgspec.Struct, frozen=True, omit_defaults=True, rename="camel"):
     """When a lowered minimum applies, until the autoscalers have shown the load below it."""
     outage_since: Time | None = None
     """With `maxSurge: 0`, since when the service has been down, or one pod short."""
+    stalled_since: Time | None = None
+    """Since when the new pod has made no progress during that time."""
 
     @property
     def is_stable_stopped(self) -> bool:

@@ -43,6 +43,10 @@ Stage = Literal[
     "RollingBack",
     "RolledBack",
 ]
+_REVERTED = (
+    "the stable revision has the spec again, and keeps the only pod; the revision that the revert "
+    "has created stays unready"
+)
 _AWAITING_APPROVAL = (
     "the canary awaits approval, and crashes or failed gates still roll it back; to approve it, "
     "add a step to the plan"
@@ -186,6 +190,8 @@ class Progress(msgspec.Struct, frozen=True, omit_defaults=True, rename="camel"):
     changed_runtime: str = ""
     """The runtime, if its edit made this model of a spec that was accepted or under test."""
     edits: Edits | None = None
+    is_reverted: bool = False
+    """Whether the spec is again that of the only pod, so that its new revision never needs one."""
     fixed_pods: int = 0
     """The canary's size, if KServe sets it from the spec although the service may need more."""
 
@@ -204,6 +210,8 @@ class Progress(msgspec.Struct, frozen=True, omit_defaults=True, rename="camel"):
         """The state that Events, metrics and commands report."""
         if self.shortcut == "Unchecked":
             return "Bypassed"
+        if self.is_reverted:
+            return "Succeeded"
         if self.phase == "RolledBack":
             return "RollingBack" if self.share else "RolledBack"
         if self.phase == "Succeeded":
@@ -217,6 +225,8 @@ class Progress(msgspec.Struct, frozen=True, omit_defaults=True, rename="camel"):
     @property
     def summary(self) -> str:
         """The message, with what still keeps clients from a working model."""
+        if self.is_reverted:
+            return _REVERTED
         parts = [self.message]
         if self.stage == "RollingBack":
             parts.append(f"it still gets {self.share}% of the traffic")
@@ -287,8 +297,6 @@ class Progress(msgspec.Struct, frozen=True, omit_defaults=True, rename="camel"):
     def is_unpinned(self) -> bool:
         """Whether it belongs to a hold (`rollout_holds`), instead of to a pin."""
         return self.kserve is not None and self.kserve.is_unpinned
-
-    is_legacy = is_unpinned
 
     @property
     def is_next_stable(self) -> bool:
@@ -411,6 +419,8 @@ class RolloutState(msgspec.Struct, frozen=True):
     """Whether `wait` also keeps a held canary from its first step."""
     is_stop_due: bool = False
     """Whether the stable version's last pod is to stop, once nothing needs its answers."""
+    stall: str = ""
+    """Why the canary for which a pod has stopped makes no progress."""
     has_answers: bool = False
     """Whether the controller has recorded the stable version's answers for the comparison."""
 

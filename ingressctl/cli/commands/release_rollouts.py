@@ -50,10 +50,10 @@ def command(
 ) -> None:
     """Hand the traffic of services with a rollout plan back to KServe.
 
-    The Helm chart runs it when it is uninstalled. Run it yourself after a helm rollback to an
-    earlier version. It unpins each Knative Route and restores the minimum size of each revision,
-    which restarts no pod. With maxSurge: 0, it starts a stopped stable version, and stops the
-    canary. Where the latest revision is not accepted, it first sets
+    The Helm chart runs it when it is uninstalled. Run it yourself after a helm rollback to a
+    revision without rollouts. It unpins each Knative Route and restores the minimum size of each
+    revision, which restarts no pod. With maxSurge: 0, it starts a stopped stable version, and
+    stops the canary. Where the latest revision is not accepted, it first sets
     canaryTrafficPercent to 0, and prints a warning.
 
     Examples:

@@ -50,7 +50,7 @@ def add_observations(state: RolloutState, progress: Progress, stored: Progress |
     if progress.size and progress.size.wanted and not progress.size.leaving:
         settled = share if state.is_share_final else progress.size.settled_share
         progress = replace(progress, size=replace(progress.size, settled_share=settled))
-    is_open = progress.is_open or progress.stage == "RollingBack"
+    is_open = (progress.is_open and not progress.is_reverted) or progress.stage == "RollingBack"
     progress = replace(progress, wait=state.wait.reason.value if state.wait and is_open else "")
     service = Ref(*INFERENCE_SERVICE, state.names["namespace"], state.names["name"])
     is_down = state.is_stable_down and not progress.is_accepted
@@ -121,5 +121,5 @@ def _build_event(
 
 
 def _get_position(progress: Progress) -> tuple[object, ...]:
-    ending = progress.stage if progress.phase != "Progressing" else ""
+    ending = progress.stage if progress.phase != "Progressing" or progress.is_reverted else ""
     return ending, progress.step, progress.weight, progress.held

@@ -173,15 +173,24 @@ class _Releaser:
     async def _wait(self, ref: Ref, pins: Collection[str], held: frozenset[str]) -> None:
         while True:
             async with self._slots:
-                waits = [
-                    pin_handover.find_wait(item, is_held=item.name in held)
-                    for item in await self._read_components(ref, pins)
-                ]
+                components = await self._read_components(ref, pins)
+                if pin_handover.is_blocked_by_quota(await self._get(ref)):
+                    await self._write_for_kserve(components, held)
+            waits = [pin_handover.find_wait(item, is_held=item.name in held) for item in components]
             if not any(waits):
                 return
             if time.monotonic() - self._advanced_at >= TIMEOUT_SECONDS:
                 raise _BlockedError(next(filter(None, waits)))
             await asyncio.sleep(POLL_SECONDS)
+
+    async def _write_for_kserve(self, components: Sequence[Pinned], held: frozenset[str]) -> None:
+        """Give each held Knative Service its traffic. Knative asks no room for that edit."""
+        for item in components:
+            traffic = route_pins.build_targets(
+                item.stable, FULL_PERCENT, route_pins.list_tags(item.route)
+            )
+            if item.name in held and not pin_handover.is_written(item, is_held=True):
+                await merge(self._client, item.service, {"spec": {"traffic": traffic}})
 
     async def _read_components(self, owner: Ref, pins: Collection[str]) -> list[Pinned]:
         """Return the predictor last, as a second run needs its pin to judge the others."""

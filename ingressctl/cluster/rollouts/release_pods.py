@@ -1,18 +1,20 @@
 """Give the pods of services with a rollout plan back to their autoscalers, once no controller runs.
 
-With `maxSurge: 0` there is no room for two versions. So the one without traffic is stopped, or it
-would keep the pod that the other one needs.
+The rule of `rollouts.room` applies a last time. The revision that has the traffic is started, since
+its autoscaler may be gone too. An idle one stays stopped, or is stopped if it is in the way.
 """
 
 from __future__ import annotations
 
-from collections.abc import Awaitable, Collection, Iterable, Mapping, Sequence
+from collections.abc import Awaitable, Collection, Iterable, Sequence
+from datetime import UTC, datetime
 
 from ingressctl.api.formats.selectors import Selector
 from ingressctl.api.knative import keys, revision_overrides
 from ingressctl.api.knative.names import build_deployment_name
 from ingressctl.api.knative.revision_overrides import CLASS, PARKED
 from ingressctl.api.kserve import inferenceservices, rollouts, route_labels, route_pins
+from ingressctl.api.kserve.rollout_sizes import STOPPED
 from ingressctl.api.refs import Raw, Ref, labels_of, ref_of
 from ingressctl.cluster.client import api_errors
 from ingressctl.cluster.client.api_errors import ApiStatusError
@@ -21,6 +23,8 @@ from ingressctl.cluster.rollouts.release_requests import list_objects, merge, sc
 from ingressctl.cluster.webhook.pin_configurations import PinConfiguration
 from ingressctl.core.kinds import DEPLOYMENT, KNATIVE_REVISION, KNATIVE_ROUTE
 from ingressctl.extensions.serving.resources import POD_AUTOSCALER
+from ingressctl.rollouts import room
+from ingressctl.rollouts.pools import Pool, Sizing, Split
 
 _Change = tuple[Ref, Awaitable[None]]
 
@@ -41,7 +45,7 @@ async def restore(
         for obj in await list_objects(client, inferenceservices.KIND, namespaces)
         if selector.selects(labels_of(obj)) and not any(item.covers(obj) for item in running)
     }
-    has_routes = any(map(_has_no_spare, owners.values()))
+    has_routes = any(map(rollouts.has_plan_or_state, owners.values()))
     routes = await list_objects(client, KNATIVE_ROUTE, namespaces) if has_routes else []
     serving = {
         (ref_of(route).namespace, ref_of(route).name): _list_serving(route) for route in routes
@@ -54,12 +58,13 @@ async def restore(
     changes: list[_Change] = []
     for obj in scaled:
         owner = owners.get(route_labels.find_owner(obj) or ref_of(obj))
-        if owner and _has_no_spare(owner) and _is_idle(obj, serving):
-            changes += (
-                [] if revision_overrides.is_parked(obj) else [(ref_of(obj), _park(client, obj))]
-            )
+        names = serving.get((ref_of(obj).namespace, labels_of(obj).get(keys.SERVICE, "")), set())
+        is_serving = ref_of(obj).name in names
+        if owner and names and not is_serving and _must_stop(owner, obj):
+            if not revision_overrides.is_parked(obj):
+                changes.append((ref_of(obj), _park(client, obj)))
         elif owner and revision_overrides.build_restore_patch(obj):
-            changes.append((ref_of(obj), _restore_revision(client, obj)))
+            changes.append((ref_of(obj), _restore_revision(client, obj, is_serving=is_serving)))
     changes += (
         (ref, _restart_predictor(client, obj)) for ref, obj in owners.items() if _is_down(obj)
     )
@@ -80,9 +85,11 @@ async def _apply(changes: Iterable[_Change]) -> list[Ref]:
     return changed
 
 
-def _has_no_spare(obj: Raw) -> bool:
-    plan = rollouts.read_plan(obj)
-    return bool(plan and plan.max_surge and plan.max_surge.is_zero)
+def _must_stop(owner: Raw, idle: Raw) -> bool:
+    plan = rollouts.read_plan(owner)
+    pool = Pool(is_stopped=revision_overrides.is_parked(idle))
+    split = Split(Pool(), pool, 0, 0, is_open=False, max_surge=plan.max_surge if plan else None)
+    return room.assign(split, Sizing(0), datetime.now(UTC)).canary == STOPPED
 
 
 def _list_serving(route: Raw) -> set[str]:
@@ -93,12 +100,6 @@ def _list_serving(route: Raw) -> set[str]:
     return {item.get("revisionName") or "" for item in targets}
 
 
-def _is_idle(obj: Raw, serving: Mapping[tuple[str, str], set[str]]) -> bool:
-    ref = ref_of(obj)
-    names = serving.get((ref.namespace, labels_of(obj).get(keys.SERVICE, "")))
-    return bool(names) and ref.name not in (names or ())
-
-
 async def _park(client: RestClient, obj: Raw) -> None:
     """The PodAutoscaler comes after its Revision, so no autoscaler undoes the last scaling."""
     annotations = revision_overrides.diff_overrides(obj, {CLASS: PARKED})
@@ -106,8 +107,10 @@ async def _park(client: RestClient, obj: Raw) -> None:
     await scale(client, _find_deployment(obj), 0)
 
 
-async def _restore_revision(client: RestClient, obj: Raw) -> None:
-    if revision_overrides.needs_first_pod(obj):
+async def _restore_revision(client: RestClient, obj: Raw, *, is_serving: bool) -> None:
+    if revision_overrides.needs_first_pod(obj) or (
+        is_serving and revision_overrides.is_parked(obj)
+    ):
         await scale(client, _find_deployment(obj), 1)
     await merge(client, obj, revision_overrides.build_restore_patch(obj))
 

@@ -49,8 +49,13 @@ def format_progress(progress: Progress) -> str:
     share = f"{progress.canary} at {progress.share}%"
     if progress.is_idle:
         return "none; the plan applies to the next model"
+    if progress.is_reverted:
+        return f"Succeeded: {progress.summary}"
     if progress.stage == "Bypassed":
         return f"Bypassed, {share}: {progress.message}"
+    if progress.shortcut and progress.is_open and progress.size and progress.size.basis:
+        # The stable revision may have the same model, and the table shows each revision's share.
+        share = f"{progress.canary} at {progress.size.basis.served}%"
     if not progress.shortcut:  # an accepted model takes none of the plan's steps
         share = f"step {progress.step} of {progress.steps}, {share}"
     text = f"{progress.stage}, {share}"
@@ -79,6 +84,9 @@ def list_pending(
 ) -> Iterator[str]:
     """Yield the reasons why a ready service's traffic has not reached its final split."""
     obj = node.obj or {}
+    stored = rollouts.read_progress(obj)
+    if stored and stored.is_idle and stored.size and stored.size.waiting_for:
+        yield f"waiting for {stored.size.waiting_for}"
     if len(shares) > 1 and not control_annotations.is_external(obj) and is_routed(shares, result):
         yield from _compare_shares(shares)
     yield from (f"the new {name} does not serve yet" for name in _list_late_followers(obj))

@@ -179,6 +179,9 @@ class WaitStatus(Record):
 
 def evaluate(description: Description, expected: WaitCondition, settings: Settings) -> WaitStatus:
     """Evaluate the wait condition against an object's description."""
+    progress = description.rollout
+    if expected.is_ready and progress and progress.is_reverted and not progress.is_stable_down:
+        return WaitStatus.done()  # the conditions describe a revision that will never have a pod
     if expected.traffic:
         return (
             _find_ignored_setting(description, "spec.canary")
@@ -282,8 +285,8 @@ def _evaluate_rollout(
 
 
 def _counts_crashes(progress: rollouts.Progress) -> bool:
-    """0.8.0 counted none. Nor does a plan count those of an accepted model or of a follower."""
-    return not (progress.is_legacy or progress.is_accepted or progress.wait == Reason.COMPONENT)
+    """None are counted under a hold, nor are those of an accepted model or of a follower."""
+    return not (progress.is_unpinned or progress.is_accepted or progress.wait == Reason.COMPONENT)
 
 
 def _evaluate_traffic(

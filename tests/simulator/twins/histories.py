@@ -23,6 +23,9 @@ LADDERS = (
 MODELS = {"good": 8, "slow": 2, "crashing": 2, "wrong": 2, "failing": 2, "stuck": 1}
 """A `failing` model fails its gate after a while, and a `stuck` one never becomes ready."""
 EVENTS = {"load": 5, "bounds": 4, "room": 3, "abort": 1, "revert": 1, "model": 1, "restart": 1}
+UNSTARTABLE = ("missing", "refused")
+"""The download of a `missing` model fails, and a webhook refuses the pods of a `refused` one."""
+EMERGENCIES = {"weight 0": 3, "skip": 3, "promote": 2, "evict": 3, "abort": 2, "uninstall": 1}
 
 
 class Event(NamedTuple):
@@ -51,7 +54,36 @@ class History:
 
 
 def draw(seed):
-    """Return the history of a seed."""
+    """Return the history of a seed: an ordinary one, mostly with an emergency added."""
+    history, random = draw_ordinary(seed), Random(f"emergency {seed}")
+    if history.setup == RARE_SETUP:
+        return history
+    if random.random() < 0.25:
+        _shrink_to_only_pod(history, random)
+    events = history.events
+    if random.random() < 0.15:
+        index = next(index for index, event in enumerate(events) if event.kind == "model")
+        events[index] = events[index]._replace(value=random.choice(UNSTARTABLE))
+        if not history.has_no_spare:
+            history.plan["readyTimeout"] = "40m"
+    for kind in random.choices(
+        list(EMERGENCIES), list(EMERGENCIES.values()), k=random.randrange(3)
+    ):
+        seconds = random.choice((15, 45, 70, 150, 400, events[-1].seconds + 400))
+        events.append(Event(seconds + random.randrange(10), kind))
+    events.sort(key=lambda event: event.seconds)
+    return history
+
+
+def _shrink_to_only_pod(history, random):
+    history.load, history.bounds = 1, {"minReplicas": 1, "maxReplicas": 1}
+    history.plan["maxSurge"] = 0
+    kept = (event for event in history.events if event.kind not in ("load", "bounds", "room"))
+    history.events = [Event(0, "room", {random.choice(("quota", "nodes")): 1}), *kept]
+
+
+def draw_ordinary(seed):
+    """Return a history of new models, changes of load, room and bounds, aborts and reverts."""
     random = Random(seed)
     setup = RARE_SETUP if seed % 25 == 24 else SETUPS[seed % len(SETUPS)]
     load = random.choice((1, 1, 2, 3, 4, 4, 5))

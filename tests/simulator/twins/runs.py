@@ -9,14 +9,17 @@ from contextlib import contextmanager
 from typing import NamedTuple
 from unittest import mock
 
+from ingressctl.api.formats import selectors
+from ingressctl.cluster.rollouts import release_pods
 from ingressctl.cluster.rollouts.gate_reader import GateReader
 from ingressctl.rollouts.gate_checks import GateCheck, GateResult
 from tests.simulator import failures
+from tests.simulator.api import Client
 from tests.simulator.comparisons import WRONG
 from tests.simulator.invariants import ViolationError
 from tests.simulator.pods import NEVER
 from tests.simulator.twins import excuses
-from tests.simulator.twins.histories import Event
+from tests.simulator.twins.histories import UNSTARTABLE, Event
 from tests.simulator.twins.traffic import SLOW, TICK_SECONDS, Traffic
 
 WARM_UP_SECONDS, FAULT_SECONDS = 120, 100
@@ -24,6 +27,7 @@ SETTLE_SECONDS, QUIET_SECONDS = 420, 1200
 MAX_STALL_SECONDS, MAX_REMEDIES = 1400, 6
 """A rollout that stands still for longer than its longest pause must name a remedy."""
 MAX_WRITES_PER_TICK = 250
+ENDED = ("Succeeded", "RolledBack")
 ENDINGS = {"slow": SLOW, "wrong": WRONG, "crashing": "-crashing", "failing": "-failing"}
 METRICS = {
     "memory": {"scaleMetric": "memory", "scaleTarget": 80},
@@ -52,6 +56,8 @@ class Run:
         """The events so far, with the remedies and the faults that the models have caused."""
         self.moments, self._writes, self._progress = [], 0, (None, None)
         self.bounds, self._has_traffic_since, self._synced_at = history.bounds, {}, 0
+        self.fails_every_gate, self.kinds = False, {}
+        """`kinds` has the kind of each new model."""
         team.load_seconds = lambda: history.load_seconds
         self.traffic = Traffic(team, history.load, history.metric)
         self.cluster.run(WARM_UP_SECONDS)
@@ -72,8 +78,14 @@ class Run:
             self._progress = stored, self.team.progress
         return self._progress[1]
 
+    @property
+    def is_uninstalled(self):
+        return bool(self.log) and self.log[-1].kind == "uninstall"
+
     def play(self, events):
         for event in events:
+            if self.is_uninstalled:
+                return
             self.cluster.run(max(event.seconds - self.seconds, 0))
             self.apply(event.kind, event.value)
 
@@ -93,6 +105,16 @@ class Run:
         if self.team.canary and self.progress and self.progress.is_complete:
             self.cluster.run(SETTLE_SECONDS)
             self.apply("promotion")
+
+    def check_uninstalled(self):
+        """Raises ViolationError unless every version that is left with traffic gets a pod."""
+        compared = len(self.samples)
+        self.cluster.run(SETTLE_SECONDS + self.history.load_seconds)
+        last = self.samples[-1]
+        del self.samples[compared:], self.moments[compared:]
+        self.traffic.on_sample = lambda: None
+        if last.load and not last.ready and not self.cluster.pods.terminating:
+            raise ViolationError("an uninstall leaves a pod", f"{last}: {self.progress}")
 
     def check_quiet(self):
         """Raises ViolationError if the controller keeps writing."""
@@ -124,7 +146,7 @@ class Run:
         while self.seconds - since < MAX_STALL_SECONDS + 2 * self.history.load_seconds:
             self.cluster.run(20)
             progress = self.progress
-            if progress is None or progress.is_complete or progress.stage == "RolledBack":
+            if progress is None or progress.is_complete or progress.stage in ENDED:
                 return True
             if progress.stage == "AwaitingApproval" and self.seconds - since > SETTLE_SECONDS:
                 return False
@@ -141,6 +163,7 @@ class Run:
         steps = [*plan.get("steps", ()), {"weight": 100}]
         remedies = {
             "add a step": ("plan", {"steps": steps}),
+            "a step above 0%": ("plan", {"steps": steps}),
             "raise attempt": ("plan", {"attempt": plan.get("attempt", 1) + 1}),
             "maxSurge: 0": ("plan", {"maxSurge": 0}),
             "lower maxSurge": ("plan", {"maxSurge": 1}),
@@ -181,7 +204,7 @@ class Run:
         since = self._has_traffic_since.get(version, self.seconds)
         is_failing = "-failing" in version and self.seconds - since >= FAULT_SECONDS
         result = GateResult("passed")
-        if is_failing and not state.progress.held:
+        if (is_failing or self.fails_every_gate) and not state.progress.held:
             result = GateResult("failed", "gate quality failed")
         return GateCheck(now, (result,), is_idle=True)
 
@@ -214,9 +237,16 @@ class Run:
         team.models.append(version)
         is_stuck = kind == "stuck" and self.has_plan
         self.cluster.pods.start_seconds[version] = NEVER if is_stuck else self.history.load_seconds
+        self.kinds[version] = kind
+        if self.has_plan and kind in UNSTARTABLE:
+            pods = self.cluster.pods
+            (pods.missing_models if kind == "missing" else pods.refused).add(version)
         if kind != "wrong" or not self.has_plan:
             team.allowed.add(version)
-        if team.mode == "Standard" and self.has_plan:
+        if kind == "fix":
+            team.predictor, team.canary = version, ""
+            team.plan = team.plan and team.plan | {"skip": version}
+        elif team.mode == "Standard" and self.has_plan:
             if team.canary and self.progress and self.progress.is_complete:
                 self._add_room_for_promotion()
                 team.predictor = team.canary
@@ -226,6 +256,39 @@ class Run:
         else:
             team.predictor = version
         self._commit()
+
+    def _skip(self, _):
+        self._model("fix")
+
+    def _weight_0(self, _):
+        self._plan({"steps": [{"weight": 0}]})
+
+    def _promote(self, _):
+        """Accept a good model before its steps have ended."""
+        team, progress = self.team, self.progress
+        version = team.canary or team.predictor
+        if not (progress and progress.is_open and self.kinds.get(version) == "good"):
+            return
+        if self.history.setup == "beside-Knative":
+            team.promote()
+            return
+        if team.canary:
+            self._add_room_for_promotion()
+        team.predictor, team.canary = version, ""
+        self._plan({"skip": version})
+
+    def _evict(self, _):
+        """Evict one pod of the version that has the most traffic."""
+        ((version, _),) = self.team.shares.most_common(1)
+        self.cluster.pods.evict(version, 1)
+
+    def _uninstall(self, _):
+        """Stop the controller, and run the hook's part that gives the pods back."""
+        cluster = self.cluster
+        if self.has_plan:
+            cluster.crash()
+            client = Client(cluster.api, cluster.timing.draw_request)
+            cluster.loop.run_until_complete(release_pods.restore(client, (), selectors.parse("")))
 
     def _revert(self, _):
         self.team.predictor, self.team.canary = "v1", ""

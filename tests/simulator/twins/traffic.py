@@ -35,6 +35,10 @@ class Sample(NamedTuple):
     is_quota_full: bool
     is_room_full: bool
     """Whether one of them lacks room, while a Deployment without traffic has a pod."""
+    is_short_of_room: bool
+    """Whether any pod lacks room."""
+    has_new_pod: bool
+    """Whether a pod of the manifest's newest model is ready."""
     shares: tuple
 
 
@@ -64,7 +68,7 @@ class Traffic:
         cluster.loop.call_later(TICK_SECONDS, self._tick)
 
     def _read(self):
-        cluster, pods = self._cluster, self._cluster.pods
+        cluster, pods, team = self._cluster, self._cluster.pods, self._team
         deployments = {ref_of(obj): obj for obj in cluster.api.list_kind(DEPLOYMENT)}
         versions = {ref: pods.get_revision_program(obj).version for ref, obj in deployments.items()}
         self._ready = ready = Counter(item.deployment for item in pods.list_all() if item.is_ready)
@@ -89,6 +93,8 @@ class Traffic:
             is_quota_full=pods.is_quota_full,
             is_room_full=any(item.lacks and item.deployment in serving for item in every)
             and any(not item.lacks and item.deployment not in serving for item in every),
+            is_short_of_room=any(item.lacks for item in every),
+            has_new_pod=any(item.is_ready for item in pods.list_all(team.canary or team.predictor)),
             shares=tuple(sorted((ref.name, round(100 * shares[ref])) for ref in serving)),
         )
 

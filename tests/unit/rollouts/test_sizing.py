@@ -149,11 +149,13 @@ class TestNeed:
 class TestRest:
     FIELDS = {"weight": 50, "served": 50}  # noqa: RUF012
 
-    def test_it_frees_both_autoscalers_and_the_need_follows_them(self):
+    def test_the_stable_version_keeps_the_need_which_follows_the_canarys_autoscaler(self):
         freed = rest(running(6), running(3), stored=replace(SIX, wanted=3), **self.FIELDS)
-        assert (summarize(freed), freed.size.needed) == (Asked(share=50, stable=1, canary=1), 6)
-        night = decide(running(2), running(2), stored=freed.size, seconds=LATE, **self.FIELDS)
-        assert night.size.needed == 4
+        assert (summarize(freed), freed.size.needed) == (Asked(share=50, stable=6, canary=1), 6)
+        evening = decide(running(6), running(2), stored=freed.size, seconds=LATE, **self.FIELDS)
+        assert (evening.stable, evening.size.needed) == (Scale(4), 4)
+        night = decide(running(4), running(1), stored=evening.size, seconds=LATE, **self.FIELDS)
+        assert (night.stable, night.size.needed) == (Scale(1), 2)
         pools = running(2, placed=4, desired=4), running(2, placed=4, desired=4)
         assert decide(*pools, stored=night.size, seconds=LATE, **self.FIELDS).size.needed == 8
 

@@ -201,9 +201,9 @@ DIFFERENCES = (
         (Switch.GRADUAL_STABLE_SCALE_DOWN,),
         "The stable predictor shrinks by a canary's full replica count as soon as one canary pod "
         "is available.",
-        "The stable predictor shrinks by the available canary replicas, after the weights have "
-        "reached the gateway. It does not shrink if traffic bypasses the split.",
-        "Pods must not be removed while they still receive traffic.",
+        "The stable predictor keeps its pods unless a canary lacks room. A canary scales as the "
+        "predictor does, and its share rises as its pods become ready.",
+        "No version may get more traffic than its pods can carry, also after an abort.",
     ),
     Difference(
         (Switch.SPLIT_IN_CLUSTER,),

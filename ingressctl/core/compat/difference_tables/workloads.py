@@ -203,7 +203,7 @@ DIFFERENCES = (
     Difference(
         (Switch.FIXED_KEDA_CANARY_REPLICAS,),
         "A canary of a KEDA-scaled service fails the whole reconcile.",
-        "A canary of a KEDA-scaled service has fixed replicas.",
+        "A canary of a KEDA-scaled service that inherits no metrics has fixed replicas.",
         "A canary must not take the service down.",
     ),
     Difference(

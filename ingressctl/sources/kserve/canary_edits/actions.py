@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
+from ingressctl.api.annotations.keys import ABORTED_GENERATION
 from ingressctl.api.kserve import configmaps, rollouts
 from ingressctl.api.kserve.inferenceservices import InferenceService
 from ingressctl.api.kserve.releases import Feature
+from ingressctl.api.observed_generation import get_generation
 from ingressctl.api.records import replace
-from ingressctl.api.refs import Raw
+from ingressctl.api.refs import Raw, annotations_of
 from ingressctl.core import remedies
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.canary_edits import CanaryError, Edit, Request
@@ -24,7 +26,16 @@ def apply(obj: Raw, request: Request, *, stored: Raw, reader: Reader) -> Edit:
     if request.action == "promote" and rollouts.has_plan_or_state(stored):
         edit = replace(edit, obj=rules.allow_promotion(edit.obj, stored, reader))
     overload = progress.describe_overload() if progress and request.action == "abort" else ""
+    if overload and request.deployed is None and edit.obj.get("status") == stored["status"]:
+        edit = replace(edit, obj=_mark_abort(edit.obj, stored))
     return replace(edit, warnings=(overload, *edit.warnings)) if overload else edit
+
+
+def _mark_abort(obj: Raw, stored: Raw) -> Raw:
+    """Without this mark, the traffic would return only as fast as the stable version's pods."""
+    generation = get_generation(stored) + (obj["spec"] != stored["spec"])
+    annotations = {**annotations_of(obj), ABORTED_GENERATION: str(generation)}
+    return {**obj, "metadata": {**obj["metadata"], "annotations": annotations}}
 
 
 def _edit(obj: Raw, request: Request, service: InferenceService, reader: Reader) -> Edit:

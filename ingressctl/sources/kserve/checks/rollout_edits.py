@@ -24,6 +24,7 @@ from ingressctl.sources.kserve.checks import (
 )
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
 from ingressctl.sources.kserve.inferenceservice.status import revisions
+from ingressctl.sources.kserve.inferenceservice.workloads import canaries
 from ingressctl.sources.kserve.refusals import plan_edits, rules
 from ingressctl.sources.kserve.rollouts import (
     acceptance,
@@ -100,7 +101,8 @@ def _check_overload(
 ) -> Iterator[Finding]:
     """Report an edit that returns the canary's traffic faster than the stable version can grow."""
     problem = progress.describe_overload()
-    if not problem or _has_given_last_pod(progress):
+    is_sized = canaries.is_sized(after.service, after.reader)  # then the traffic waits for the pods
+    if not problem or is_sized or progress.is_idle or _has_given_last_pod(progress):
         return
     progress = replace(progress, model=_identify_in_spec(before, progress))
     has_plan, has_model = bool(rollouts.read_plan(after.service.raw)), _has_model(after, progress)

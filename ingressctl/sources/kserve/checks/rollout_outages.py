@@ -36,9 +36,13 @@ def check_edit(before: ServiceScope, after: ServiceScope, plan: Plan) -> Iterato
         is_kept = bool(stored and stored.edits and stored.edits.stable == edits[1])
         is_kept = is_kept and _describe_cost(after, plan) == _DOWN and not _is_stopped(stored)
         is_due = (edits[0] != edits[1] and not is_kept) or is_waiting
+        is_due = is_due or bool(
+            _is_stopped(stored) and stored and stored.share and not plan.steps[-1].weight
+        )
     else:  # the predictor takes the only pod back, unless it adopts the canary's
         is_adopted = stored and stored.canary == after.service.spec.predictor.name
-        is_due = _is_stopped(stored) and not is_adopted
+        is_skipped = bool(plan.skip) and plan.skip != (earlier or plan).skip
+        is_due = (_is_stopped(stored) or is_skipped) and not is_adopted
     if is_due:
         yield _report(after, _describe_cost(after, plan))
 

@@ -129,9 +129,18 @@ def _run_phases(scope: ServiceScope, now: datetime) -> Outcome:
     def build(weighted: ServiceScope) -> Outcome:
         return _build_outcome(weighted, _reconcile_components(weighted, now))
 
-    if not rollouts.has_plan_or_state(scope.service.raw):
+    if not (rollouts.has_plan_or_state(scope.service.raw) or _has_weights_to_size(scope)):
         return build(scope)
     return _reconcile_rollout(replace(scope, now=now), build)
+
+
+def _has_weights_to_size(scope: ServiceScope) -> bool:
+    """A preview shows the end of a change, in which each canary has its weight."""
+    service, reader = scope.service, scope.reader
+    if not (reader.snapshot.is_live and "workloads" in reader.settings.write):
+        return False
+    has_percent = service.spec.predictor.canaryTrafficPercent is not None
+    return bool(has_percent or service.canaries or scope.stored_canaries)
 
 
 def should_skip_update(

@@ -40,6 +40,14 @@ def find_failure(pod: Raw) -> DownloadFailure | None:
     )
 
 
+def is_download_failing(pod: Raw) -> bool:
+    """Return whether the storage initializer has failed in several attempts, and not succeeded."""
+    statuses = (pod.get("status") or {}).get("initContainerStatuses")
+    initializer = editing.find_named(statuses, names.INITIALIZER) or {}
+    is_repeated = (initializer.get("restartCount") or 0) >= MIN_CRASHES
+    return is_repeated and _read_failure(pod, initializer, is_crash=False) is not None
+
+
 def _read_failure(pod: Raw, status: Raw, *, is_crash: bool) -> DownloadFailure | None:
     states = (status.get(key) or {} for key in ("state", "lastState"))
     terminated: Raw = next((state["terminated"] for state in states if state.get("terminated")), {})
@@ -69,6 +77,8 @@ def trim_pod(pod: Raw) -> Raw | None:
     terminated = {"exitCode": failure.exit_code, "message": failure.message}
     status: dict[str, object] = {"name": names.INITIALIZER, "state": {"terminated": terminated}}
     field = "initContainerStatuses"
+    if is_download_failing(pod):
+        status["restartCount"] = MIN_CRASHES
     if failure.is_crash:
         status |= {"name": names.MAIN, "restartCount": MIN_CRASHES}
         field = "containerStatuses"

@@ -36,6 +36,14 @@ _METADATA = "name namespace uid resourceVersion creationTimestamp deletionTimest
 _LABELS = (names.SERVICE_LABEL, keys.SERVICE, keys.REVISION, "app", TEMPLATE_LABEL)
 _CONDITIONS = ("Ready", "PodScheduled", "PodReadyToStartContainers", "DisruptionTarget")
 _CONTAINER_FIELDS = ("name", "ready", "restartCount", "state", "lastState")
+_START_FAILURES = {
+    "ErrImagePull",
+    "ImagePullBackOff",
+    "ErrImageNeverPull",
+    "InvalidImageName",
+    "CreateContainerConfigError",
+    "CreateContainerError",
+}
 _NODE_FAILURES = {"Unknown", "ContainerStatusUnknown"}
 """The reasons with which a container ends if its node restarts."""
 
@@ -150,6 +158,21 @@ def find_shortage(health: Health, refusal: str) -> Shortage | None:
 
 def _build_shortage(lack: Lack, message: str) -> Shortage:
     return Shortage(lack, message[:_MAX_MESSAGE_LENGTH].rstrip("."))
+
+
+def find_start_failure(pods: Iterable[Raw]) -> str:
+    """Return why a pod that has a node cannot run its model server, or "".
+
+    The text reaches the status, so it has nothing that a container has printed.
+    """
+    for pod in filter(is_active, pods):
+        name = ref_of(pod).name
+        if download_failures.is_download_failing(pod):
+            return f"the model download of pod {name} keeps failing; check the storage URI"
+        for container in list_items(pod.get("status"), "containerStatuses"):
+            if (reason := get_text(container, "state", "waiting", "reason")) in _START_FAILURES:
+                return f"a container of pod {name} has {reason}; read the pod's Events"
+    return ""
 
 
 def count_placed(pods: Iterable[Raw]) -> int:

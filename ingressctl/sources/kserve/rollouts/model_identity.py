@@ -117,6 +117,11 @@ def hash_spec(scope: ServiceScope, canary: str) -> str:
     return _hash([spec, find_runtime(scope, canary if scope.is_standard else None)])
 
 
+def hash_runtime(scope: ServiceScope) -> str:
+    """Hash the predictor's runtime."""
+    return _hash(find_runtime(scope))
+
+
 def find_runtime(scope: ServiceScope, canary: str | None = None) -> Raw | None:
     """Return the spec of the runtime of the predictor or a Standard-mode canary, if it is known."""
     try:

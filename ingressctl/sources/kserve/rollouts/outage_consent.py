@@ -37,6 +37,19 @@ def may_stop_stable(scope: ServiceScope, canary: str) -> bool:
     return hash_edit(scope, plan, canary) not in (edits.stable, edits.tried)
 
 
+def is_reverted(scope: ServiceScope, progress: Progress, sizing: Sizing) -> bool:
+    """Return whether a rollout has nothing to do, because the only pod has the spec again."""
+    plan, size = _read_plan(scope), sizing.size
+    if not (plan and size and size.needed == 1) or size.missing or size.handover:
+        return False
+    edits = _read_edits(scope, plan, progress.canary)
+    is_same = hash_edit(scope, plan, progress.canary) == edits.stable
+    is_same = is_same and edits.runtime in ("", model_identity.hash_runtime(scope))
+    # KServe creates no revision while the quota is full, so the model may be unknown.
+    is_accepted = progress.is_accepted or not progress.model
+    return is_same and is_accepted and progress.phase == "Progressing" and not scope.is_standard
+
+
 def record(scope: ServiceScope, progress: Progress, sizing: Sizing) -> Edits | None:
     """Return the edits to store."""
     plan = _read_plan(scope)
@@ -50,7 +63,7 @@ def record(scope: ServiceScope, progress: Progress, sizing: Sizing) -> Edits | N
     if progress.is_complete:
         # One that was complete already may not show the latest edit yet, but the one that it tried.
         serving = edits.tried if stored and stored.is_complete and stored.edits else latest
-        return Edits(serving, serving)
+        return Edits(serving, serving, model_identity.hash_runtime(scope))
     is_stopped = sizing.size and sizing.size.is_stable_stopped and not sizing.leaving_share
     return replace(edits, tried=latest) if is_stopped else edits
 

@@ -32,8 +32,10 @@ from ingressctl.sources.kserve.rollouts import (
     target,
     wind_down,
 )
+from ingressctl.sources.kserve.rollouts.deployments import hand_weights, sizes
 from ingressctl.sources.kserve.rollouts.deployments.adapter import DeploymentAdapter
 from ingressctl.sources.kserve.rollouts.knative import next_stable
+from ingressctl.sources.kserve.rollouts.own_revisions import hand_weights as revision_weights
 from ingressctl.sources.kserve.rollouts.own_revisions.adapter import RevisionAdapter
 
 Build = Callable[[ServiceScope], Outcome]
@@ -82,6 +84,8 @@ def reconcile(scope: ServiceScope, build: Build) -> Outcome:
     history = acceptance.load_history(scope, plan)
     found, obstacle = gate_metrics.check(scope, plan, canary)
     gate_metrics.requeue_until_routed(scope, plan, canary)
+    if drained := hand_weights.drain(scope, build, history.progress, canary):
+        return storage.write(scope, _add_findings(drained[0], *found), drained[1], history.record)
     handover = None
     if canary:
         adapter = (DeploymentAdapter if scope.is_standard else RevisionAdapter)(scope, build)
@@ -90,7 +94,7 @@ def reconcile(scope: ServiceScope, build: Build) -> Outcome:
         outcome = _roll_out(scope, adapter, plan, decided, history.progress)
     else:
         handover = wind_down.size_predictor(scope, history.progress)
-        outcome = wind_down.report(scope, build(scope), handover)
+        outcome = wind_down.report(scope, build(sizes.replace_in_place(scope, history)), handover)
     if state := outcome.rollout:
         state = comparison.add_job(scope, gate_metrics.add_series(scope, state, outcome, obstacle))
         outcome = replace(
@@ -105,15 +109,20 @@ def reconcile(scope: ServiceScope, build: Build) -> Outcome:
 
 
 def _release(scope: ServiceScope, build: Build) -> Outcome:
-    """Build a service whose plan was removed. Its record of models stays only after an abort."""
+    """Build a service without a plan. Its record of models stays only after an abort."""
     stored = None if scope.service.stopped else rollouts.read_progress(scope.service.raw)
+    record = aborts.remember(scope)
+    aborted = record.aborted if record and not scope.service.stopped else None
     if scope.mode == "Knative":
-        outcome, kept = wind_down.release_revisions(scope, build(scope), stored)
+        sized = revision_weights.reconcile(scope, build, stored)
+        outcome, kept = sized or wind_down.release_revisions(scope, build(scope), stored or aborted)
+    elif sized := hand_weights.reconcile(scope, build, stored, aborted):
+        outcome, kept = sized
     else:
         kept = wind_down.size_predictor(scope, stored)
         outcome = build(scope)
     outcome = wind_down.report(scope, outcome, kept) if stored else outcome
-    return storage.write(scope, outcome, kept, aborts.remember(scope))
+    return storage.write(scope, outcome, kept, record)
 
 
 def _roll_out(

@@ -48,8 +48,9 @@ def build_split(
     plan, same = rollouts.read_plan(scope.service.raw), _select_same(progress, stored)
     size, weight = same.size if same else None, progress.weight
     is_rejected = progress.phase == "RolledBack"
+    is_wanted = plan is None or plan.steps[-1].weight > 0 or progress.is_accepted
     if plan and size and size.is_stable_stopped:  # there is no split
-        weight = 0 if progress.held or is_rejected or not plan.steps[-1].weight else FULL_PERCENT
+        weight = FULL_PERCENT if is_wanted and not (progress.held or is_rejected) else 0
     is_sized = not progress.is_complete or (stored and stored.size)
     room = quotas.find_room(scope, pod) if is_sized else None
     return Split(
@@ -57,6 +58,7 @@ def build_split(
         weight,
         served=same.share if same else 0,
         is_open=not is_rejected,
+        is_wanted=is_wanted,
         settled=size.settled_share if size and not size.leaving else None,
         is_gradual=progress.is_gradual or not is_rejected,
         max_surge=plan.max_surge if plan else None,
@@ -96,7 +98,8 @@ def decide(
     if same is None or same.weight != progress.weight:
         return Sizing(progress.weight)
     if not (same.size and result.size) or not (split.is_open or same.size.basis):
-        return Sizing(progress.weight)
+        is_short = split.is_open and result.size and result.size.ready < result.size.wanted
+        return Sizing(progress.weight, result.size if is_short and not scope.is_fresh else None)
     is_limited = same.wait == Reason.PODS or same.size.is_stable_stopped
     return replace(result, share=same.share if is_limited else progress.weight, is_stop_due=False)
 
@@ -123,9 +126,11 @@ def add_size(
     """Complete a state that was observed at the limited share with the step's own weight."""
     edits = outage_consent.record(scope, progress, result)
     sized = replace(state.progress, weight=progress.weight, size=result.size, edits=edits)
+    is_reverted = outage_consent.is_reverted(scope, progress, result)
+    sized = replace(sized, is_reverted=is_reverted)
     if progress.stage == "AwaitingApproval":
         sized = replace(sized, phase=progress.phase)
-    state = replace(state, progress=sized, has_shortage=result.has_shortage)
+    state = replace(state, progress=sized, has_shortage=result.has_shortage, stall=result.stall)
     if result.size and result.size.needed == 1 and has_no_spare(scope) and result.size.wanted:
         return _add_last_pod(state, result)
     if result.wait and result.wait.reason in (Reason.DRAINING, Reason.STABLE):
@@ -143,9 +148,6 @@ def _add_last_pod(state: RolloutState, result: Sizing) -> RolloutState:
     progress, size = state.progress, result.size
     if size and (size.is_stable_stopped or size.is_stable_restarting):
         state = replace(state, is_stable_down=False)
-    if result.is_stop_due and not state.plan.steps[-1].weight:
-        subject = "a step above 0%, because the canary can get the only pod only with all traffic"
-        return state.block(Wait(Reason.CONFIGURATION, subject))
     needs_stable = not progress.is_accepted and (state.plan.compare or state.plan.gates)
     if result.is_stop_due and not (result.wait and needs_stable):
         held = rollouts.hold(progress) if progress.phase == "Progressing" else progress

@@ -8,12 +8,14 @@ from __future__ import annotations
 
 from ingressctl.api.kserve import route_pins
 from ingressctl.api.kserve.inferenceservices import COMPONENTS
-from ingressctl.api.kserve.rollouts import NO_ROLLOUT, Progress, read_progress
+from ingressctl.api.kserve.rollout_sizes import STOPPED
+from ingressctl.api.kserve.rollouts import Progress, read_progress
 from ingressctl.api.records import replace
 from ingressctl.api.traffic import FULL_PERCENT
 from ingressctl.core.results.outcome import Outcome
 from ingressctl.core.status import outage_events
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
+from ingressctl.sources.kserve.rollouts import hand_steps
 from ingressctl.sources.kserve.rollouts.deployments import sizes
 from ingressctl.sources.kserve.rollouts.knative import (
     revision_pools,
@@ -27,7 +29,7 @@ def size_predictor(scope: ServiceScope, stored: Progress | None) -> Progress | N
     """Keep a Standard-mode predictor at the service's size, and return the progress to store."""
     if not (scope.is_standard and stored and stored.size):
         return None
-    idle = _build_idle(stored)
+    idle = hand_steps.build_idle(stored.canary)
     sizing = sizes.decide(scope, idle, stored)
     sizes.apply(scope, idle, sizing)
     return replace(idle, size=sizing.size) if sizing.size else None
@@ -39,15 +41,17 @@ def release_revisions(
     """Add the patches that follow the removal of a plan, and return the progress to store."""
     if stored is None or not scope.reader.snapshot.is_live:
         return outcome, None
-    idle = _build_idle(stored)
+    idle = hand_steps.build_idle(stored.canary)
     ended = replace(idle, phase="RolledBack", weight=0)
     canary, *_ = steering.observe(scope, ended, outcome.children)
     stable, before = canary.stable, replace(stored, weight=0, served=None)
     sizing = revision_pools.size_revisions(scope, ended, before, (stable, canary.latest))
     desired = route_pins.sum_share(canary.desired, stable.name, "spec")
     is_moving = route_pins.sum_share(canary.routing, stable.name) < desired
-    is_regrowing = bool(stable.shortage) and revision_upkeep.is_parked(scope, canary.latest.name)
-    if sizing.size or is_moving or is_regrowing:
+    if desired < FULL_PERCENT:  # the spec gives the latest revision traffic
+        sizing = replace(sizing, canary=None)
+    is_stopped = sizing.canary == STOPPED and canary.latest.name != stable.name
+    if sizing.size or is_moving or is_stopped:
         patches = tuple(revision_sizes.build_patches(scope, ended, None, sizing, [canary]))
     elif not (patches := tuple(revision_upkeep.restore(scope, COMPONENTS))):
         return outcome, None
@@ -58,7 +62,3 @@ def report(scope: ServiceScope, outcome: Outcome, kept: Progress | None) -> Outc
     """Add the end of an outage, which the controller itself reports only for an open rollout."""
     events = outage_events.build(read_progress(scope.service.raw), kept)
     return replace(outcome, events=(*outcome.events, *events))
-
-
-def _build_idle(stored: Progress) -> Progress:
-    return Progress(stored.canary, "Succeeded", 1, 1, FULL_PERCENT, NO_ROLLOUT)

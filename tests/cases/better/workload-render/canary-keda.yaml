@@ -1,5 +1,5 @@
 reason: |
-  W15: the canary has fixed replicas, and the stable predictor its ScaledObject.
+  W15, F7: the canary inherits the predictor's metrics and maximum, and the predictor keeps its minimum.
 expected: |
   apiVersion: apps/v1
   kind: Deployment
@@ -16,7 +16,6 @@ expected: |
     namespace: default
   spec:
     progressDeadlineSeconds: 600
-    replicas: 1
     revisionHistoryLimit: 10
     selector:
       matchLabels:
@@ -154,6 +153,38 @@ expected: |
   kind: ScaledObject
   metadata:
     annotations:
+      internal.serving.kserve.io/storage-initializer-sourceuri: s3://b/v2
+      serving.kserve.io/autoscalerClass: keda
+      serving.kserve.io/deploymentMode: Standard
+    labels:
+      app: isvc.foo-b-predictor
+      component: predictor
+      serving.kserve.io/inferenceservice: foo
+    name: foo-b-predictor
+    namespace: default
+  spec:
+    advanced:
+      horizontalPodAutoscalerConfig:
+        behavior:
+          scaleDown:
+            stabilizationWindowSeconds: 300
+          scaleUp:
+            stabilizationWindowSeconds: 0
+      scalingModifiers: {}
+    maxReplicaCount: 4
+    minReplicaCount: 1
+    scaleTargetRef:
+      name: foo-b-predictor
+    triggers:
+    - metadata:
+        value: '60'
+      metricType: Utilization
+      type: cpu
+  ---
+  apiVersion: keda.sh/v1alpha1
+  kind: ScaledObject
+  metadata:
+    annotations:
       internal.serving.kserve.io/storage-initializer-sourceuri: s3://bucket/model
       serving.kserve.io/autoscalerClass: keda
       serving.kserve.io/deploymentMode: Standard
@@ -173,7 +204,7 @@ expected: |
             stabilizationWindowSeconds: 0
       scalingModifiers: {}
     maxReplicaCount: 4
-    minReplicaCount: 1
+    minReplicaCount: 2
     scaleTargetRef:
       name: foo-predictor
     triggers:

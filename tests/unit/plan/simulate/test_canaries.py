@@ -170,8 +170,8 @@ def test_promotion_waits_for_the_stable_to_scale_up_until_a_timeout() -> None:
     assert not cluster.get("Deployment", V2)
 
 
-@pytest.mark.parametrize(("compat", "left"), [("better", 7), ("kserve", 1)])
-def test_the_stable_shrinks_by_the_pods_that_a_canary_has(compat: str, left: int) -> None:
+@pytest.mark.parametrize(("compat", "left"), [("better", 10), ("kserve", 1)])
+def test_only_kserves_stable_shrinks_for_a_canary(compat: str, left: int) -> None:
     cluster = Cluster(notes=FIXED, compat=compat)
     cluster.held[V2] = unavailable_status(3)
     cluster.apply(predictor("v1", minReplicas=10), v2=90)
@@ -186,10 +186,10 @@ def test_the_stable_shrinks_when_gateways_follow(notes: Raw, kind: str, field: s
     cluster, stable = Cluster(notes=notes), predictor("v1", minReplicas=10)
     cluster.apply(stable, v2=10)
     cluster.held[V2], cluster.refused = {"availableReplicas": 9}, {"HTTPRoute"}
-    assert cluster.apply(stable, v2=90) == {STABLE: 90, V2: 10}
+    assert cluster.apply(predictor("v1", minReplicas=1), v2=90) == {STABLE: 90, V2: 10}
     cluster.refused, cluster.bearings = set(), ApplyContext(unacknowledged=frozenset({IRIS}))
     assert cluster.run() == {STABLE: 10, V2: 90}
-    assert cluster.get(kind, STABLE)["spec"][field] == 9
+    assert cluster.get(kind, STABLE)["spec"][field] == 10
     assert cluster.plan.requeue_after
     cluster.bearings = ApplyContext()
     cluster.run()
@@ -320,8 +320,8 @@ def test_the_stable_does_not_shrink_while_its_route_stands_still(why: str) -> No
         strategy = {"rollingUpdate": {"maxSurge": "many" if why == "faulty" else 1}}
         cluster.others = {"explainer": {**CUSTOM, "deploymentStrategy": strategy}}
         cluster.held["iris-explainer"] = unavailable_status(0)
-    assert cluster.apply(stable, v2=90) == {STABLE: 90, V2: 10}
-    assert cluster.get("Deployment", STABLE)["spec"]["replicas"] == 9
+    assert cluster.apply(predictor("v1", minReplicas=1), v2=90) == {STABLE: 90, V2: 10}
+    assert cluster.get("Deployment", STABLE)["spec"]["replicas"] == 10
 
 
 def test_a_stable_whose_weight_is_steered_keeps_its_size() -> None:
@@ -336,7 +336,7 @@ def test_a_new_image_does_not_wait_with_the_shrinking() -> None:
     cluster.bearings = ApplyContext(unacknowledged=frozenset({IRIS}))
     cluster.apply(predictor("hotfix", minReplicas=8), v2=10)
     spec = cluster.get("Deployment", STABLE)["spec"]
-    assert (spec["replicas"], spec["template"]["spec"]["containers"][0]["image"]) == (9, "hotfix")
+    assert (spec["replicas"], spec["template"]["spec"]["containers"][0]["image"]) == (10, "hotfix")
 
 
 def test_a_service_that_is_left_alone_keeps_its_leaving_canary_over_a_restart() -> None:

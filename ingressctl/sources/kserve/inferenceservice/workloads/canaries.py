@@ -8,21 +8,22 @@ from __future__ import annotations
 from collections.abc import Iterable
 from typing import Any
 
-from ingressctl.api.formats.mappings import omit_keys
+from ingressctl.api.formats.mappings import get_mapping, get_text, list_items, omit_keys
 from ingressctl.api.kserve import rollouts
 from ingressctl.api.kserve.inferenceservices import Canary, InferenceService
-from ingressctl.api.refs import Raw, Ref
+from ingressctl.api.kserve.rollout_sizes import STOPPED, Scale
+from ingressctl.api.refs import Raw
 from ingressctl.api.switches import Switch
-from ingressctl.core import control_annotations
+from ingressctl.api.traffic import FULL_PERCENT
 from ingressctl.core.kinds import POD
 from ingressctl.core.snapshot import Reader
+from ingressctl.sources.kserve.common import autoscaling
 from ingressctl.sources.kserve.inferenceservice.errors import ModelError
 from ingressctl.sources.kserve.inferenceservice.podspec import (
     predictor_pod,
     runtime_selection,
 )
 from ingressctl.sources.kserve.inferenceservice.podspec.predictor_pod import ResolvedPredictor
-from ingressctl.sources.kserve.inferenceservice.workloads import split_bypass
 from ingressctl.sources.kserve.pods import strategic_merge
 
 AUTOSCALING_FIELDS = ("scaleTarget", "scaleMetric", "scaleMetricType", "autoScaling")
@@ -125,26 +126,64 @@ def compute_canary_replicas(canary: Canary, service: InferenceService, *, reader
     return max(share, 1) if reader.is_enabled(Switch.CANARY_MINIMUM_REPLICA) else share
 
 
+def is_sized(service: InferenceService, reader: Reader) -> bool:
+    """Return whether the canaries scale as the predictor does, which keeps its own size."""
+    is_managed = "workloads" in reader.settings.write and service.spec.predictor.workerSpec is None
+    return is_managed and reader.is_enabled(Switch.GRADUAL_STABLE_SCALE_DOWN)
+
+
+def select_scale(canary: Canary, service: InferenceService, *, reader: Reader) -> Scale:
+    """Return the size of a canary that nothing else has sized."""
+    scale = Scale(compute_canary_replicas(canary, service, reader=reader))
+    if scale.pods and is_sized(service, reader):
+        return complete_scale(scale, service, canary.trafficPercent)
+    return scale
+
+
+def complete_scale(scale: Scale, service: InferenceService, share: int) -> Scale:
+    """Let a canary grow to the predictor's maximum, unless its size must be fixed."""
+    if is_fixed(service, share) and scale != STOPPED:
+        return Scale(max(scale.pods, 1), is_capped=True)
+    return add_maximum(scale, service)
+
+
+def add_maximum(scale: Scale, service: InferenceService) -> Scale:
+    """A component without `maxReplicas` would otherwise stay at the minimum that it is given."""
+    return scale if scale.is_capped else Scale(max(scale.pods, 1), maximum=read_bounds(service)[1])
+
+
+def read_bounds(service: InferenceService) -> tuple[int, int]:
+    """Return the predictor's minimum and maximum."""
+    predictor = service.spec.predictor
+    return autoscaling.resolve_replica_bounds(predictor.minReplicas, predictor.maxReplicas)
+
+
+def is_fixed(service: InferenceService, share: int) -> bool:
+    """Memory does not fall with a share, so it would size a canary for the whole service."""
+    return share < FULL_PERCENT and list_metrics(service) == {"memory"}
+
+
+def list_metrics(service: InferenceService) -> set[str]:
+    """Return the resource or the type of each metric on which the predictor scales."""
+    predictor = get_mapping(service.raw, "spec", "predictor")
+    metrics = list_items(predictor.get("autoScaling"), "metrics")
+    found = {get_text(item, "resource", "name") or get_text(item, "type") for item in metrics}
+    return found or {predictor.get("scaleMetric") or "cpu"}
+
+
 def compute_stable_replicas(
     service: InferenceService, ready: Iterable[Canary], *, reader: Reader
 ) -> int | None:
-    """Return minReplicas minus the ready canaries' replicas (at least 1), or None.
+    """Return minReplicas, or None. Like KServe, subtract the ready canaries' without the switch.
 
-    Nothing is subtracted if traffic bypasses the split, or while a rollout can still send all
-    traffic back at once. Raises ConfigError.
+    Nothing is subtracted while a rollout can still send all traffic back at once.
     """
     min_replicas = service.spec.predictor.minReplicas
-    if min_replicas is None or _can_roll_back(service):
+    keeps_size = reader.is_enabled(Switch.GRADUAL_STABLE_SCALE_DOWN) or _can_roll_back(service)
+    if min_replicas is None or keeps_size:
         return min_replicas
-    canary_replicas = sum(_count_canary_replicas(canary, service, reader) for canary in ready)
-    remaining = max(min_replicas - canary_replicas, 1) if canary_replicas else min_replicas
-    if (
-        remaining < min_replicas
-        and reader.is_enabled(Switch.GRADUAL_STABLE_SCALE_DOWN)
-        and split_bypass.is_bypassed(service, reader)
-    ):
-        return min_replicas
-    return remaining
+    taken = sum(compute_canary_replicas(canary, service, reader=reader) for canary in ready)
+    return max(min_replicas - taken, 1) if taken else min_replicas
 
 
 def _can_roll_back(service: InferenceService) -> bool:
@@ -152,21 +191,3 @@ def _can_roll_back(service: InferenceService) -> bool:
         return False
     progress = rollouts.read_progress(service.raw)
     return progress is None or progress.is_open or progress.phase == "RolledBack"
-
-
-def _count_canary_replicas(canary: Canary, service: InferenceService, reader: Reader) -> int:
-    """Return the number of replicas that a canary takes from the stable predictor.
-
-    With the compatibility switch on, only available replicas count. None do if the canary has no
-    share of the traffic, or if another controller manages the weights.
-    """
-    desired = compute_canary_replicas(canary, service, reader=reader)
-    if not reader.is_enabled(Switch.GRADUAL_STABLE_SCALE_DOWN):
-        return desired
-    if canary.trafficPercent == 0 or control_annotations.is_external(service.raw):
-        return 0
-    stored = reader.get(Ref("apps", "Deployment", service.namespace, service.canary_name(canary)))
-    status = (stored or {}).get("status")
-    if not status:
-        return desired
-    return min(desired, int(status.get("availableReplicas") or 0))

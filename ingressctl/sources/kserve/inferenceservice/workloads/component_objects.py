@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from ingressctl.api.formats.mappings import select_keys
 from ingressctl.api.kserve.inferenceservices import STOP_ANNOTATION, Canary
-from ingressctl.api.kserve.rollout_sizes import STOPPED, Scale
+from ingressctl.api.kserve.rollout_sizes import STOPPED
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, ref_of
 from ingressctl.api.switches import Switch
@@ -142,11 +142,10 @@ def add_canary(
     selected = canaries.select_runtime(raw, stable, service, reader=reader)
     storage_uris.check(scope, result, "predictor", selected.written)
     pod = predictor_pod.build_pod(selected, service, reader=reader)
-    scale = scope.draft.canary_scales.get(str(canary_spec.predictor.name)) or Scale(
-        canaries.compute_canary_replicas(canary_spec, service, reader=reader)
-    )
+    given = scope.draft.canary_scales.get(str(canary_spec.predictor.name))
+    scale = given or canaries.select_scale(canary_spec, service, reader=reader)
     written = selected.written
-    if scale.maximum is not None:  # under a plan, it scales as the predictor does
+    if scale.maximum is not None:  # it scales as the predictor does
         written = {**written, **select_keys(stable.written, *canaries.AUTOSCALING_FIELDS)}
     work = workloads.build_workload(
         service,

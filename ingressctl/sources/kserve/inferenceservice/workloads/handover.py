@@ -20,6 +20,7 @@ from ingressctl.api.kserve.rollouts import PLAN_ANNOTATION
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, kind_of, labels_of, owner_of, ref_of
 from ingressctl.api.switches import Switch
+from ingressctl.api.traffic import FULL_PERCENT
 from ingressctl.core.drift import workloads
 from ingressctl.core.kinds import DEPLOYMENT, SERVICE
 from ingressctl.core.route_format import has_service_reference
@@ -110,7 +111,7 @@ def _update_removed_canaries(scope: ServiceScope, result: ComponentsResult, now:
         canary for canary in removed if canary.predictor.name == service.spec.predictor.name
     ]
     statuses = [
-        (canary, workload_status.is_canary_ready(scope, canary))
+        (_outrun_update(scope, result, canary), workload_status.is_canary_ready(scope, canary))
         for canary in promoted
         if draft.former
     ]
@@ -132,6 +133,20 @@ def _update_removed_canaries(scope: ServiceScope, result: ComponentsResult, now:
         )
     _add_canary_statuses(scope, statuses)
     draft.leaving = tuple(canary for canary, ready in statuses if ready)
+
+
+def _outrun_update(scope: ServiceScope, result: ComponentsResult, adopted: Canary) -> Canary:
+    """Take traffic from a former predictor that is loading a model which the spec no longer has.
+
+    The adopted canary gets what it can carry with one pod less than it is to have.
+    """
+    if not workload_progress.count_old_pods(scope.get_deployment(scope.draft.former)):
+        return adopted
+    pods = workload_progress.count_pods(scope.get_deployment(scope.service.canary_name(adopted)))
+    carried = min(
+        FULL_PERCENT * pods // max(_get_target_replicas(scope, result) - 1, 1), FULL_PERCENT
+    )
+    return replace(adopted, trafficPercent=max(adopted.trafficPercent, carried))
 
 
 def _keep_promoted_canaries(scope: ServiceScope, result: ComponentsResult, now: datetime) -> None:

@@ -1,6 +1,6 @@
 """Find traffic that reaches the stable predictor without passing the canary split.
 
-Canaries take no load off the stable predictor for such traffic, so it must keep its replicas.
+Canaries take no load off the stable predictor for such traffic, so it gives up no pod to them.
 Only callers that can be derived from the cluster's objects are found.
 """
 

@@ -2,22 +2,23 @@
 
 from __future__ import annotations
 
-from ingressctl.api.formats.mappings import get_mapping, get_text, list_items
+from ingressctl.api.formats.mappings import get_mapping, list_items
 from ingressctl.api.kserve.inferenceservices import Canary
 from ingressctl.api.kserve.rollout_sizes import STOPPED, Handover, Scale, Size
 from ingressctl.api.kserve.rollout_waits import Reason, Wait
 from ingressctl.api.kserve.rollouts import Progress
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, labels_of, uid_of
-from ingressctl.api.traffic import FULL_PERCENT
-from ingressctl.core.kinds import POD
+from ingressctl.core.kinds import POD, SCALED_OBJECT
 from ingressctl.core.status import conditions, workload_progress
 from ingressctl.rollouts.pools import Pool, Sizing, Split, count_part
-from ingressctl.sources.kserve.common import autoscaling
+from ingressctl.rollouts.verdicts import History
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
-from ingressctl.sources.kserve.inferenceservice.workloads import promotions
+from ingressctl.sources.kserve.inferenceservice.workloads import canaries, promotions, split_bypass
 from ingressctl.sources.kserve.pods import names, pod_health
 from ingressctl.sources.kserve.rollouts import pod_pools
+
+_NO_SURGE = {"type": "RollingUpdate", "rollingUpdate": {"maxSurge": 0, "maxUnavailable": 1}}
 
 
 def decide(scope: ServiceScope, progress: Progress, stored: Progress | None) -> Sizing:
@@ -25,18 +26,22 @@ def decide(scope: ServiceScope, progress: Progress, stored: Progress | None) -> 
     canary = None if progress.is_idle else _find_canary(scope, progress.canary)
     name = scope.service.canary_name(canary) if canary else ""
     if canary and not (scope.reader.snapshot.is_live or uid_of(scope.get_deployment(name))):
-        return Sizing(progress.weight)  # a preview shows the end of a start
-    split = _build_split(scope, name, progress, stored)
+        idle = Scale(1) if progress.is_complete else None
+        return Sizing(progress.weight, stable=idle)  # a preview shows the end of a start
+    split = build_split(
+        scope, read_deployment(scope, name) if name else Pool(), progress, stored, name
+    )
     if canary and progress.is_complete:
         return _size_succeeded(scope, split, progress, stored)
     if canary is None:
         split = replace(split, weight=0, served=0, settled=None, is_open=False)
-    if stored and _is_handing_over(scope, stored):
+    if stored and is_handing_over(scope, stored):
         return _size_handover(scope, split, progress, stored)
     result = pod_pools.decide(scope, split, progress, stored)
     own = (canary and canary.predictor.minReplicas) or 0
     is_making_room = split.is_returning or (result.size and result.size.exchange_at)
-    if result.canary and result.canary.pods < own and not (is_making_room or split.max_surge):
+    is_free = not (is_making_room or split.max_surge or result.canary == STOPPED)
+    if result.canary and result.canary.pods < own and is_free:
         return replace(result, canary=Scale(own))
     return result
 
@@ -46,7 +51,7 @@ def _size_handover(
 ) -> Sizing:
     """Ask for all of the predictor's pods at once. No clock runs until it has the traffic."""
     name = scope.service.build_predictor_name(stored.canary)
-    pods = max(_read_deployment(scope, name).desired, stored.size.needed if stored.size else 1)
+    pods = max(read_deployment(scope, name).desired, stored.size.needed if stored.size else 1)
     size = Size(pods, measured=pods if pods > split.stable.minimum else 0)
     split = replace(split, max_surge=None)
     result = pod_pools.decide(scope, split, progress, replace(stored, size=size))
@@ -80,7 +85,9 @@ def _size_succeeded(
     is_kept = size.measured or size.exchange_at or split.has_no_spare
     if not split.can_scale:
         return Sizing(progress.weight)
-    stable = STOPPED if split.has_no_spare else Scale(min(predictor.minimum, 1))
+    is_bypassed = not split.has_no_spare and split_bypass.is_bypassed(scope.service, scope.reader)
+    is_idle = split.has_no_spare or (result.canary == STOPPED and not is_bypassed)
+    stable = STOPPED if is_idle else Scale(min(predictor.minimum, 1))
     return Sizing(progress.weight, size if is_kept else None, stable, result.stable)
 
 
@@ -88,18 +95,54 @@ def apply(scope: ServiceScope, progress: Progress, sizing: Sizing) -> None:
     """Put the sizes into the draft, from which the Deployments' autoscalers are built."""
     if not pod_pools.can_scale(scope):
         return
-    minimum, maximum = _read_bounds(scope)
-    scope.draft.stable_scale = _add_maximum(sizing.stable, maximum) if sizing.stable else None
-    if canary := None if progress.is_idle else _find_canary(scope, progress.canary):
-        own = max(count_part(minimum, progress.weight), canary.predictor.minReplicas or 0, 1)
-        scale = sizing.canary or Scale(own)
-        if progress.stage == "RolledBack" or _is_canary_fixed(scope, sizing.share):
-            scale = Scale(max(scale.pods, 1), is_capped=True) if scale != STOPPED else scale
-        scope.draft.canary_scales = {progress.canary: _add_maximum(scale, maximum)}
+    scale_predictor(scope, sizing.stable)
+    if not progress.is_idle and _find_canary(scope, progress.canary):
+        scale = sizing.canary
+        if progress.stage == "RolledBack" and scale != STOPPED:
+            scale = Scale(max(scale.pods if scale else 1, 1), is_capped=True)
+        scale_canary(scope, progress.canary, scale, progress.weight, sizing.share)
     elif sizing.size and sizing.size.is_stable_restarting:
         aborted = _find_canary(scope, progress.canary)
         if aborted and not aborted.trafficPercent:  # it has the pod that the predictor needs
             scope.draft.canary_scales = {progress.canary: STOPPED}
+
+
+def scale_predictor(scope: ServiceScope, scale: Scale | None) -> None:
+    """Give the predictor a size. None leaves it to the owner's bounds."""
+    scope.draft.stable_scale = scale and canaries.add_maximum(scale, scope.service)
+
+
+def scale_canary(
+    scope: ServiceScope, name: str, scale: Scale | None, weight: int, share: int
+) -> None:
+    """Give a canary a size. None stands for its weight's part of the owner's minimum."""
+    if scale is None:
+        canary, (minimum, _) = _find_canary(scope, name), canaries.read_bounds(scope.service)
+        scale = Scale(
+            max(count_part(minimum, weight), (canary and canary.predictor.minReplicas) or 1)
+        )
+    completed = canaries.complete_scale(scale, scope.service, share)
+    scope.draft.canary_scales = {**scope.draft.canary_scales, name: completed}
+
+
+def replace_in_place(scope: ServiceScope, history: History) -> ServiceScope:
+    """Apply `maxSurge: 0` to an accepted model in the predictor, which gets no canary."""
+    if not (scope.is_standard and pod_pools.has_no_spare(scope)) or history.is_stable_unchecked:
+        return scope
+    stored = scope.get_deployment(scope.service.object_name("predictor"))
+    template, spec = get_mapping(stored, "spec", "template"), scope.get_component_spec("predictor")
+    is_new = bool(template) and not promotions.has_model(template, spec)
+    is_replacing = get_mapping(stored, "spec", "strategy") == _NO_SURGE
+    if not (is_new or (is_replacing and not workload_progress.is_rolled_out(stored))):
+        return scope
+    raw, predictor = (
+        scope.service.raw,
+        {**spec, "deploymentStrategy": spec.get("deploymentStrategy") or _NO_SURGE},
+    )
+    return replace(
+        scope,
+        service=scope.service.with_raw({**raw, "spec": {**raw["spec"], "predictor": predictor}}),
+    )
 
 
 def count_fixed_pods(scope: ServiceScope, progress: Progress) -> int:
@@ -107,60 +150,37 @@ def count_fixed_pods(scope: ServiceScope, progress: Progress) -> int:
     canary = _find_canary(scope, progress.canary)
     if not (canary and scope.is_following_kserve and progress.weight):
         return 0
-    pods = _read_deployment(scope, scope.service.canary_name(canary)).desired
-    return pods if pods < _read_bounds(scope)[1] else 0
-
-
-def _add_maximum(scale: Scale, maximum: int) -> Scale:
-    """A component without `maxReplicas` would otherwise stay at the rollout's minimum."""
-    return scale if scale.is_capped else Scale(max(scale.pods, 1), maximum=maximum)
+    pods = read_deployment(scope, scope.service.canary_name(canary)).desired
+    return pods if pods < canaries.read_bounds(scope.service)[1] else 0
 
 
 def _find_canary(scope: ServiceScope, name: str) -> Canary | None:
     return next((item for item in scope.service.canaries if item.predictor.name == name), None)
 
 
-def _read_bounds(scope: ServiceScope) -> tuple[int, int]:
-    predictor = scope.service.spec.predictor
-    return autoscaling.resolve_replica_bounds(predictor.minReplicas, predictor.maxReplicas)
-
-
-def _build_split(
-    scope: ServiceScope, name: str, progress: Progress, stored: Progress | None
+def build_split(
+    scope: ServiceScope, canary: Pool, progress: Progress, stored: Progress | None, *names: str
 ) -> Split:
+    """Return the predictor beside the pods of the canaries whose Deployments have these names."""
     predictor = scope.service.object_name("predictor")
-    minimum, maximum = _read_bounds(scope)
-    stable = replace(_read_deployment(scope, predictor), floor=minimum)
-    canary = _read_deployment(scope, name) if name else Pool()
+    minimum, maximum = canaries.read_bounds(scope.service)
+    stable = replace(read_deployment(scope, predictor), floor=minimum)
     if pod_pools.can_scale(scope):
         stable = replace(stable, minimum=minimum, maximum=maximum)
         canary = replace(canary, minimum=minimum, maximum=maximum)
     share = stored.share if stored else 0
-    is_fixed = not pod_pools.can_scale(scope) or _is_canary_fixed(scope, share)
+    is_fixed = not pod_pools.can_scale(scope) or canaries.is_fixed(scope.service, share)
     canary = replace(canary, is_fixed=is_fixed)
     pod = get_mapping(scope.get_deployment(predictor), "spec", "template", "spec")
     return replace(
         pod_pools.build_split(scope, (stable, canary), pod, progress, stored),
         is_promoting=progress.is_accepted and not progress.is_complete,
-        retired=_count_retired(scope, (predictor, name)) if stored and stored.size else 0,
-        follows_share=set(_list_metrics(scope)) <= {"cpu", "PodMetric"},
+        retired=_count_retired(scope, (predictor, *names)) if stored and stored.size else 0,
+        follows_share=canaries.list_metrics(scope.service) <= {"cpu", "PodMetric"},
     )
 
 
-def _list_metrics(scope: ServiceScope) -> list[str]:
-    """Return the resource or the type of each metric on which the predictor scales."""
-    predictor = scope.get_component_spec("predictor")
-    metrics = list_items(predictor.get("autoScaling"), "metrics")
-    found = [get_text(item, "resource", "name") or get_text(item, "type") for item in metrics]
-    return found or [predictor.get("scaleMetric") or "cpu"]
-
-
-def _is_canary_fixed(scope: ServiceScope, share: int) -> bool:
-    """Memory does not fall with a share, so it would size a canary for the whole service."""
-    return share < FULL_PERCENT and set(_list_metrics(scope)) == {"memory"}
-
-
-def _count_retired(scope: ServiceScope, current: tuple[str, str]) -> int:
+def _count_retired(scope: ServiceScope, current: tuple[str, ...]) -> int:
     """Count the pods of the canaries that have left the spec."""
     service = scope.service
     kept = {f"isvc.{name}" for name in (*current, *map(service.canary_name, service.canaries))}
@@ -173,7 +193,8 @@ def _count_retired(scope: ServiceScope, current: tuple[str, str]) -> int:
     return pod_health.count_room(filter(is_retired, pods), scope.reader, scope.now)[0]
 
 
-def _read_deployment(scope: ServiceScope, name: str) -> Pool:
+def read_deployment(scope: ServiceScope, name: str) -> Pool:
+    """Return the pods of a Deployment."""
     deployment = scope.get_deployment(name)
     pods = scope.reader.list(POD, scope.service.namespace, {"app": f"isvc.{name}"})
     refusal = conditions.get_condition(get_mapping(deployment, "status"), "ReplicaFailure")
@@ -182,6 +203,7 @@ def _read_deployment(scope: ServiceScope, name: str) -> Pool:
     if pods:  # a command may not have read them
         ready = min(ready, len(health.ready))
     placed, overdue = pod_health.count_room(pods, scope.reader, scope.now)
+    has_keda = scope.reader.exists(scope.build_ref(SCALED_OBJECT, name))  # it scales to zero too
     return Pool(
         ready=ready,
         placed=max(placed, ready),
@@ -190,10 +212,12 @@ def _read_deployment(scope: ServiceScope, name: str) -> Pool:
         ),
         shortage=pod_health.find_shortage(health, refusal.get("message") or ""),
         terminating=overdue,
+        failure=pod_health.find_start_failure(pods),
+        is_stopped=desired.get("replicas") == 0 and not has_keda,
     )
 
 
-def _is_handing_over(scope: ServiceScope, stored: Progress) -> bool:
+def is_handing_over(scope: ServiceScope, stored: Progress) -> bool:
     """Return whether a promoted canary still serves while the predictor loads its model."""
     if stored.share and not stored.is_complete:
         return False

@@ -39,7 +39,7 @@ def size_revisions(
     if not (stable.raw and (scope.reader.snapshot.is_live or uid_of(canary.raw))):
         return Sizing(progress.weight)
     split = replace(
-        _build_split(scope, progress, stored, stable, canary),
+        build_split(scope, progress, stored, stable, canary),
         has_scaled_followers=has_scaled_followers,
         is_atomic=is_atomic,
         is_promoting=progress.is_accepted,
@@ -55,19 +55,20 @@ def size_leaving(
     scope: ServiceScope, stored: Progress, stable: Revision, leaving: Revision, served: int
 ) -> Sizing:
     """Size a replaced canary as in a rollback. The new one is parked, and so takes no room."""
-    split = _build_split(scope, stored, stored, stable, leaving)
+    split = build_split(scope, stored, stored, stable, leaving)
     split = replace(split, weight=0, served=served, is_gradual=True)
     split = replace(split, settled=stored.size.settled_share if stored.size else None)
     return pod_pools.decide(scope, split, stored, stored)
 
 
-def _build_split(
+def build_split(
     scope: ServiceScope,
     progress: Progress,
     stored: Progress | None,
     stable: Revision,
     canary: Revision,
 ) -> Split:
+    """Return the pods of both revisions, and the shares of a progress."""
     pools = read_revision(scope, stable), read_revision(scope, canary)
     labels = {keys.SERVICE: labels_of(stable.raw).get(keys.SERVICE, "")}
     is_over = progress.is_complete and not (stored and stored.size)
@@ -111,4 +112,6 @@ def read_revision(scope: ServiceScope, revision: Revision) -> Pool:
         shortage=shortage,
         is_blocking=is_unready and (bool(is_refused) or ready == placed),
         terminating=overdue,
+        failure=pod_health.find_start_failure(pods),
+        is_stopped=is_parked,
     )

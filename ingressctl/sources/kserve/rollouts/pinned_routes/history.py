@@ -65,6 +65,8 @@ def _drop_outdated(progress: Progress, before: Observed, observed: Observed) -> 
     is_edited = before.source != observed.source
     if is_edited and any(pin.is_waiting for pin in before.pins.values()):
         progress = replace(progress, next_stable="")  # it must not serve without its transformer
-    if (is_edited or observed.is_skipping) and not (observed.revision and progress.model):
+    # Erasing it again would undo the stop of the pod whose room the Revision needs.
+    is_skipped = observed.is_skipping and (progress.model or progress.phase != "Progressing")
+    if (is_edited or is_skipped) and not (observed.revision and progress.model):
         return replace(progress, revision="", model="")
     return replace(progress, kserve=observed)

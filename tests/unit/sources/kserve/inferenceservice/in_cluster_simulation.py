@@ -2,8 +2,10 @@
 
 from urllib.parse import urlsplit
 
+from ingressctl.api.kserve.inferenceservices import InferenceService
 from ingressctl.api.refs import Ref
 from ingressctl.cli import plugins
+from ingressctl.core.snapshot import Reader
 from ingressctl.core.status import conditions
 from ingressctl.core.table import Request
 from ingressctl.plan.checks import runner
@@ -12,6 +14,7 @@ from ingressctl.plan.simulate import engine
 from ingressctl.providers.envoy import snapshot
 from ingressctl.providers.envoy.routing import table_reader
 from ingressctl.sources.kserve.inferenceservice.in_cluster import ANNOTATION
+from ingressctl.sources.kserve.inferenceservice.workloads import split_bypass
 from tests.envoy.traces import ends
 from tests.unit.plan.simulate.simulation import MODEL, Simulation, canaries, service
 from tests.unit.sources.kserve.inferencegraph.builders import NOW
@@ -46,6 +49,12 @@ class InCluster(Simulation):
 
     def annotate(self, value, key=ANNOTATION):
         self.patch({"metadata": {"annotations": {key: value}}})
+
+    @property
+    def may_shrink(self):
+        """Whether the predictor may give pods to a canary that lacks room."""
+        reader = Reader(self.snapshot, self.settings, providers=plugins.load_providers())
+        return not split_bypass.is_bypassed(InferenceService(self.snapshot.get(self.ref)), reader)
 
     @property
     def replicas(self):

@@ -83,7 +83,7 @@ def owned_service(kind):
 @every_provider
 def test_a_cluster_local_service_is_split_by_default(provider):
     cluster = InCluster(provider)
-    assert (cluster.shares(), cluster.replicas) == (SPLIT, 4)
+    assert (cluster.shares(), cluster.may_shrink) == (SPLIT, True)
     assert not {"IC3230", "IC3231"} & set(cluster.findings)
     assert not cluster.bypass
     assert cluster.ready["status"] == "True"
@@ -102,10 +102,10 @@ def test_a_service_without_a_canary_gets_an_alias_only_on_request(provider):
 @every_provider
 def test_transformer_calls_are_split(provider):
     cluster = InCluster(provider, split="false", private=False, transformer=transformer())
-    assert ("IC3204" in cluster.findings, cluster.replicas) == (True, 5)
+    assert ("IC3204" in cluster.findings, cluster.may_shrink) == (True, False)
     assert cluster.status["canaryStatuses"][0]["trafficPercent"] == 0
     cluster.annotate(None)
-    assert (cluster.shares(predictor_url(cluster)), cluster.replicas) == (SPLIT, 4)
+    assert (cluster.shares(predictor_url(cluster)), cluster.may_shrink) == (SPLIT, True)
     assert cluster.shares() == {"iris-transformer:80": 1}
     assert "IC3204" not in cluster.findings
 
@@ -113,26 +113,26 @@ def test_transformer_calls_are_split(provider):
 @every_provider
 def test_graph_steps_are_split(provider):
     cluster = InCluster(provider, split="false", private=False)
-    assert (cluster.replicas, cluster.bypass["reason"]) == (4, "AddressNotSplit")
+    assert (cluster.may_shrink, cluster.bypass["reason"]) == (True, "AddressNotSplit")
     cluster.add(graph({"serviceName": "iris"}))
-    assert (cluster.replicas, cluster.bypass["reason"]) == (5, "CallersNotSplit")
+    assert (cluster.may_shrink, cluster.bypass["reason"]) == (False, "CallersNotSplit")
     assert "team-a/pipe" in str(cluster.findings["IC3230"].args)
     cluster.annotate(None)
     router = cluster.snapshot.get(Ref("apps", "Deployment", "team-a", "pipe"))
     (step,) = parse_graph_argument(router)["nodes"]["root"]["steps"]
-    assert (cluster.shares(step["serviceUrl"]), cluster.replicas) == (SPLIT, 4)
+    assert (cluster.shares(step["serviceUrl"]), cluster.may_shrink) == (SPLIT, True)
     assert "IC3230" not in cluster.findings
 
 
 def test_only_a_mesh_intercepts_an_explicit_step_url():
     cluster = InCluster("istio")
     cluster.add(graph({"serviceUrl": f"{DIRECT}/v1/models/iris:predict"}))
-    assert cluster.replicas == 5
+    assert not cluster.may_shrink
     assert "iris-incluster.team-a.svc.cluster.local/v1/models" in str(
         cluster.findings["IC3230"].args
     )
     cluster.label_namespace(SIDECARS)
-    assert cluster.replicas == 4
+    assert cluster.may_shrink
 
 
 def test_a_graph_that_names_the_alias_keeps_it_without_a_canary():
@@ -142,16 +142,16 @@ def test_a_graph_that_names_the_alias_keeps_it_without_a_canary():
 
 
 @pytest.mark.parametrize(
-    ("spec", "replicas"),
+    ("spec", "is_bypassed"),
     [
-        (transformer("--predictor_host=iris-predictor.team-a:80"), 5),
-        (transformer("--predictor_host", "iris-predictor"), 5),
-        (transformer("--predictor_host", "iris-incluster.team-a"), 4),
+        (transformer("--predictor_host=iris-predictor.team-a:80"), True),
+        (transformer("--predictor_host", "iris-predictor"), True),
+        (transformer("--predictor_host", "iris-incluster.team-a"), False),
     ],
 )
-def test_transformer_settings_can_bypass_the_split(spec, replicas):
+def test_transformer_settings_can_bypass_the_split(spec, is_bypassed):
     cluster = InCluster("istio", transformer=spec)
-    assert (cluster.replicas, "IC3204" in cluster.findings) == (replicas, replicas == 5)
+    assert (cluster.may_shrink, "IC3204" in cluster.findings) == (not is_bypassed, is_bypassed)
 
 
 @pytest.mark.parametrize(
@@ -193,7 +193,7 @@ def test_only_a_transformer_with_a_proxy_keeps_its_address(provider, labels, spe
     cluster = InCluster(provider, transformer=transformer(**spec))
     cluster.label_namespace(labels)
     assert (predictor_url(cluster) == DIRECT) == is_meshed
-    assert (cluster.shares(predictor_url(cluster)), cluster.replicas) == (SPLIT, 4)
+    assert (cluster.shares(predictor_url(cluster)), cluster.may_shrink) == (SPLIT, True)
     assert (cluster.shares(DIRECT) == SPLIT) == (is_meshed or labels == SIDECARS)
 
 
@@ -246,7 +246,7 @@ def test_a_mesh_splits_behind_its_own_policies():
     cluster.add(DENY_ALL)
     cluster.patch({"spec": {"canary": canaries(20)}})
     assert ALIAS not in cluster.specs
-    assert (cluster.shares(predictor_url(cluster)), cluster.replicas) == (SPLIT, 4)
+    assert (cluster.shares(predictor_url(cluster)), cluster.may_shrink) == (SPLIT, True)
 
 
 def test_an_owner_can_accept_the_gateway_as_a_client_unless_it_is_blocked():
@@ -256,9 +256,9 @@ def test_an_owner_can_accept_the_gateway_as_a_client_unless_it_is_blocked():
     cluster.add(network_policy(ingress=gateways))
     assert '"gateway"' in cluster.bypass["message"]
     cluster.annotate("gateway")
-    assert (cluster.shares(), cluster.replicas) == (SPLIT, 4)
+    assert (cluster.shares(), cluster.may_shrink) == (SPLIT, True)
     cluster.add(network_policy(ingress=OWN_PODS))
-    assert (cluster.shares(), cluster.replicas) == ({STABLE: 1}, 5)
+    assert (cluster.shares(), cluster.may_shrink) == ({STABLE: 1}, False)
 
 
 @pytest.mark.parametrize(
@@ -412,7 +412,7 @@ def test_a_route_that_no_mesh_accepts_splits_nothing():
     cluster = InCluster("gateway_api", transformer=transformer())
     cluster.label_namespace(SIDECARS)
     cluster.patch({"status": {"parents": []}}, MESH_ROUTE)
-    assert (cluster.replicas, cluster.bypass["reason"]) == (5, "NoCallerIsSplit")
+    assert (cluster.may_shrink, cluster.bypass["reason"]) == (False, "NoCallerIsSplit")
 
 
 @pytest.mark.parametrize(
@@ -446,7 +446,7 @@ def test_unavailable_split_is_reported(provider, obj):
 
 
 def test_provider_without_weights_keeps_all_replicas():
-    assert InCluster("ingress", split=None, private=False).replicas == 5
+    assert not InCluster("ingress", split=None, private=False).may_shrink
 
 
 def test_kserve_compatibility_is_unaffected():

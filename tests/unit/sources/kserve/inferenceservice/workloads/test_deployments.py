@@ -93,7 +93,7 @@ def test_keda_without_metrics_uses_min_replicas() -> None:
     assert failed.routes == ()
 
 
-def test_a_canary_beside_keda_has_fixed_replicas() -> None:
+def test_a_canary_beside_keda_inherits_the_metrics() -> None:
     """A canary has no metrics of its own, which makes KServe's reconcile fail."""
     metrics = {"metrics": [{"type": "Resource", "resource": {"name": "cpu"}}]}
     predictor = {"model": builders.model(), "minReplicas": 4, "autoScaling": metrics}
@@ -101,8 +101,12 @@ def test_a_canary_beside_keda_has_fixed_replicas() -> None:
     obj = builders.service({"predictor": predictor, "canary": [canary]}, annotations=KEDA)
     runtime = builders.runtime("rt", builders.SKLEARN)
     outcome = builders.reconcile(obj, runtime)
-    assert replicas(outcome, "iris-b-predictor") == 2
-    assert replicas(outcome, "iris-predictor") is None
+    scalers = [child.body["spec"] for child in outcome.children if child.ref.kind == "ScaledObject"]
+    assert [(item["minReplicaCount"], item["maxReplicaCount"]) for item in scalers] == [
+        (2, 4),
+        (4, 4),
+    ]
+    assert scalers[0]["triggers"] == scalers[1]["triggers"]
     failed = builders.reconcile(obj, runtime, chosen=builders.settings("kserve"))
     assert "fails to reconcile canary b: ScaledObject.keda.sh" in failed.errors[0].message
 

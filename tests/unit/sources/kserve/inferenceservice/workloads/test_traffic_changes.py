@@ -27,8 +27,8 @@ def get_canary_percent(outcome):
     return status["trafficPercent"]
 
 
-def test_the_stable_predictor_gives_up_the_replicas_of_its_canary():
-    assert InCluster("istio", predictor=PREDICTOR | {"minReplicas": 4}).replicas == 3
+def test_the_stable_predictor_keeps_its_replicas_beside_a_canary():
+    assert InCluster("istio", predictor=PREDICTOR | {"minReplicas": 4}).replicas == 4
 
 
 def remove_canary(percent, status=(), **container):

@@ -1,0 +1,257 @@
+"""Size the Standard-mode canaries whose weights come from the spec, as a plan's step is sized.
+
+The canaries that have traffic form one pool beside the predictor. A canary that has left the spec,
+or whose model a plan is to replace, counts with the weight 0, and keeps its pods meanwhile.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+
+from ingressctl.api.formats.mappings import get_mapping, list_items
+from ingressctl.api.kserve.inferenceservices import Canary, Component
+from ingressctl.api.kserve.rollout_plans import Surge
+from ingressctl.api.kserve.rollout_sizes import STOPPED, Scale
+from ingressctl.api.kserve.rollouts import Progress
+from ingressctl.api.records import replace
+from ingressctl.api.traffic import FULL_PERCENT
+from ingressctl.core import control_annotations, waits
+from ingressctl.core.kinds import DEPLOYMENT, SERVICE
+from ingressctl.core.results.outcome import Child, Outcome
+from ingressctl.core.status import stored_routes
+from ingressctl.core.values import Value
+from ingressctl.rollouts import room
+from ingressctl.rollouts.pools import Pool, Sizing, Split, count_part, divide_up
+from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
+from ingressctl.sources.kserve.inferenceservice.workloads import (
+    canaries,
+    canary_updates,
+    promotions,
+    split_bypass,
+)
+from ingressctl.sources.kserve.rollouts import hand_steps, model_identity, pod_pools, target
+from ingressctl.sources.kserve.rollouts.deployments import sizes
+
+Build = Callable[[ServiceScope], Outcome]
+
+
+class _Member(Value, frozen=True):
+    name: str
+    deployment: str
+    weight: int
+    served: int
+    pool: Pool
+    minimum: int = 0
+    """Its own `minReplicas`."""
+    is_leaving: bool = False
+
+    @property
+    def part(self) -> int:
+        """The percentage for which it needs pods."""
+        return max(self.weight, self.served)
+
+
+def reconcile(
+    scope: ServiceScope, build: Build, stored: Progress | None, aborted: Progress | None
+) -> tuple[Outcome, Progress | None] | None:
+    """Return the outcome and the progress to store, or None if no canary needs a size."""
+    if not _can_size(scope, stored):
+        return None
+    listed = [_observe(scope, canary) for canary in scope.service.canaries]
+    members = [item for item in (*listed, *_list_removed(scope)) if item.part]
+    last = [item for item in (stored, aborted) if item and _is_tested(scope, item)]
+    members = members or [item for item in listed if last and item.name == last[0].canary]
+    idle = [item for item in listed if item not in members]
+    if members:
+        return _size(scope, build, stored, members, idle)
+    _yield_room(scope, sizes.read_deployment(scope, scope.service.object_name("predictor")), idle)
+    return None
+
+
+def drain(
+    scope: ServiceScope, build: Build, stored: Progress | None, canary: str
+) -> tuple[Outcome, Progress] | None:
+    """Return the traffic of a plan's earlier canary, if the predictor cannot carry it all yet."""
+    if not (stored and stored.share and _can_size(scope, stored)) or stored.is_idle:
+        return None
+    members = [item for item in _list_removed(scope) if item.name == stored.canary]
+    if canary == stored.canary and not _is_tested(scope, stored):
+        member = _observe(scope, Canary(0, Component(name=canary)))
+        members = [] if _is_promoted(scope, member) else [replace(member, is_leaving=True)]
+    if not (members and members[0].served) or (
+        stored.phase == "RolledBack" and not stored.is_gradual
+    ):
+        return None
+    _, sizing = _decide(scope, stored, members)
+    has_begun = stored.size is not None and stored.size.leaving
+    if not ((sizing.share or has_begun) and sizing.size):
+        return None
+    if canary not in ("", stored.canary):  # it would take the room that is freed
+        sizes.scale_canary(scope, canary, STOPPED, 0, 0)
+        scope = replace(scope, service=target.with_weight(scope.service, scope.mode, canary, 0))
+    size = replace(sizing.size, leaving=stored.canary)
+    return _build(scope, build, members, sizing), replace(stored, size=size, served=sizing.share)
+
+
+def _can_size(scope: ServiceScope, stored: Progress | None) -> bool:
+    """A promotion and the exchange of an only pod have their own order."""
+    service, size = scope.service, stored.size if stored else None
+    if not (scope.is_standard and canaries.is_sized(service, scope.reader)) or service.stopped:
+        return False
+    if control_annotations.is_external(service.raw) or not pod_pools.can_scale(scope):
+        return False
+    if size and (size.is_stable_stopped or size.is_stable_restarting):
+        return False
+    return not (stored and sizes.is_handing_over(scope, stored))
+
+
+def _is_tested(scope: ServiceScope, progress: Progress) -> bool:
+    """Return whether the spec still has the model that a progress is about."""
+    return progress.own_spec == model_identity.hash_own_spec(scope, progress.canary)
+
+
+def _observe(scope: ServiceScope, canary: Canary) -> _Member:
+    deployment = scope.service.canary_name(canary)
+    pool = sizes.read_deployment(scope, deployment)
+    served = canary_updates.get_current_weight(scope, canary) if pool.ready else 0
+    name, minimum = canary.predictor.name or "", canary.predictor.minReplicas or 0
+    return _Member(name, deployment, canary.trafficPercent, served, pool, minimum)
+
+
+def _list_removed(scope: ServiceScope) -> list[_Member]:
+    """Return the canaries that have left the spec without a promotion."""
+    service = scope.service
+    kept = {service.spec.predictor.name, *(item.predictor.name for item in service.canaries)}
+    names = (name for name, is_ready in scope.stored_canaries.items() if is_ready)
+    removed = (
+        _observe(scope, Canary(0, Component(name=name))) for name in names if name not in kept
+    )
+    return [replace(item, is_leaving=True) for item in removed if not _is_promoted(scope, item)]
+
+
+def _is_promoted(scope: ServiceScope, member: _Member) -> bool:
+    template = get_mapping(scope.get_deployment(member.deployment), "spec", "template")
+    return promotions.has_model(template, scope.get_component_spec("predictor"))
+
+
+def _size(
+    scope: ServiceScope,
+    build: Build,
+    stored: Progress | None,
+    members: Sequence[_Member],
+    idle: Sequence[_Member],
+) -> tuple[Outcome, Progress | None]:
+    members = _hold_rising(members, stored.size.needed if stored and stored.size else 1)
+    split, sizing = _decide(scope, stored, members)
+    _yield_room(scope, split.canary if split.canary.lacks_room else split.stable, idle)
+    name = max(members, key=lambda item: item.part).name
+    kept = hand_steps.record(name, split, sizing)
+    own_spec = model_identity.hash_own_spec(scope, name)
+    return _build(scope, build, members, sizing), kept and replace(kept, own_spec=own_spec)
+
+
+def _hold_rising(members: Sequence[_Member], needed: int) -> Sequence[_Member]:
+    """While one canary's share falls, another's rises only as far as it has pods already."""
+    if needed == 1 or all(item.served <= item.weight for item in members):
+        return members
+    limits = (max(item.served, _count_carried(item, needed)) for item in members)
+    pairs = zip(members, limits, strict=True)
+    return [replace(item, weight=min(item.weight, limit)) for item, limit in pairs]
+
+
+def _count_carried(member: _Member, needed: int) -> int:
+    return divide_up(member.pool.ready * FULL_PERCENT, needed)
+
+
+def _decide(
+    scope: ServiceScope, stored: Progress | None, members: Sequence[_Member]
+) -> tuple[Split, Sizing]:
+    weight, served = sum(item.weight for item in members), sum(item.served for item in members)
+    routes = stored_routes.list_objects(scope.service.owner, scope.reader)
+    is_moving = scope.now is not None and waits.wait_for_gateways(routes, scope.reader, scope.now)
+    step, before = hand_steps.build(scope, stored, weight, served, is_moving=is_moving)
+    pool = _join(members, before.size.needed if before.size else 1)
+    split = sizes.build_split(scope, pool, step, before, *(item.deployment for item in members))
+    if split_bypass.is_bypassed(scope.service, scope.reader):
+        split = replace(split, max_surge=Surge("100%"))  # the predictor has more than its share
+    return split, hand_steps.decide(scope, split, step, before)
+
+
+def _join(members: Sequence[_Member], needed: int) -> Pool:
+    """Each size is rounded up, and falls late. So the smallest for its share shows the load."""
+    pools, total = [item.pool for item in members], sum(item.part for item in members)
+    shown = (divide_up(item.pool.desired * total, item.part) for item in members if item.part)
+    rounded = count_part(needed, total) + len(members)
+    minima = sum(max(item.minimum, 1) for item in members)
+    return Pool(
+        ready=sum(pool.ready for pool in pools),
+        placed=sum(pool.placed for pool in pools),
+        desired=min((*shown, sum(pool.desired for pool in pools))),
+        floor=max(minima, rounded) if len(members) > 1 else minima,
+        shortage=next((pool.shortage for pool in pools if pool.shortage), None),
+        is_stopped=all(pool.is_stopped for pool in pools),
+    )
+
+
+def _yield_room(scope: ServiceScope, serving: Pool, idle: Sequence[_Member]) -> None:
+    for item in idle if scope.now else ():
+        split = Split(serving, item.pool, weight=0, served=0, is_open=True, is_wanted=False)
+        if scope.now and room.assign(split, Sizing(0), scope.now).canary == STOPPED:
+            sizes.scale_canary(scope, item.name, STOPPED, 0, 0)
+
+
+def _build(
+    scope: ServiceScope, build: Build, members: Sequence[_Member], sizing: Sizing
+) -> Outcome:
+    """Build the service with each canary's part of the pool's share and size."""
+    sizes.scale_predictor(scope, sizing.stable)
+    service, frozen = scope.service, set()
+    for item, share in zip(members, _divide_share(members, sizing), strict=True):
+        is_listed = any(entry.predictor.name == item.name for entry in service.canaries)
+        if not (is_listed or share):
+            continue
+        sizes.scale_canary(
+            scope, item.name, _divide_scale(item, members, sizing), item.weight, share
+        )
+        entries = list_items(service.raw.get("spec"), "canary")
+        if not is_listed:
+            spec = {**service.raw["spec"], "canary": [*entries, {"predictor": {"name": item.name}}]}
+            service = service.with_raw({**service.raw, "spec": spec})
+        service = target.with_weight(service, scope.mode, item.name, share)
+        frozen |= {item.deployment} if item.is_leaving else set()
+    outcome = build(replace(scope, service=service))
+    children = (
+        _freeze(scope, child) if child.ref.name in frozen else child for child in outcome.children
+    )
+    return replace(outcome, children=tuple(children))
+
+
+def _divide_share(members: Sequence[_Member], sizing: Sizing) -> list[int]:
+    if len(members) == 1:
+        return [sizing.share]
+    excess = [item.part - item.weight for item in members]
+    if (above := sizing.share - sum(item.weight for item in members)) > 0:
+        pairs = zip(members, excess, strict=True)
+        return [item.weight + divide_up(above * part, sum(excess)) for item, part in pairs]
+    needed = sizing.size.needed if sizing.size else 1
+    return [min(item.weight, _count_carried(item, needed) or item.weight) for item in members]
+
+
+def _divide_scale(member: _Member, members: Sequence[_Member], sizing: Sizing) -> Scale | None:
+    """A canary's own minimum applies unless the versions are short of room."""
+    scale, total = sizing.canary, sum(item.part for item in members)
+    if scale is None or scale == STOPPED:
+        return scale
+    pods = divide_up(scale.pods * member.part, total) if total else scale.pods
+    is_making_room = scale.is_capped or (sizing.size and sizing.size.exchange_at)
+    return scale._replace(pods=max(pods, 1 if is_making_room else member.minimum, 1))
+
+
+def _freeze(scope: ServiceScope, child: Child) -> Child:
+    """Keep a leaving canary's Service and template, which the spec no longer describes."""
+    stored = scope.reader.get(child.ref)
+    if stored is None or child.ref.group_kind not in (DEPLOYMENT, SERVICE):
+        return replace(child, interim=None)
+    if "replicas" in child.body["spec"]:
+        stored = {**stored, "spec": {**stored["spec"], "replicas": child.body["spec"]["replicas"]}}
+    return replace(child, interim=stored)

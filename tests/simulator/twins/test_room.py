@@ -1,0 +1,174 @@
+"""Under a plan, the version that has the traffic, or is about to get it, gets the room."""
+
+import pytest
+
+from tests import tiers
+from tests.simulator.busy_services import SIZED_SETUPS
+from tests.simulator.failures import KNATIVE_SETUPS
+from tests.simulator.twins import scenes
+from tests.simulator.twins.histories import GATE
+from tests.simulator.twins.scenes import RESTART_SECONDS
+
+ONLY_POD = {"maxSurge": 0, "steps": [{"weight": 100, "pause": "2m"}]}
+GATED = {"gates": [GATE], "failureLimit": 1}
+in_each_setup = pytest.mark.parametrize("setup", tiers.sample(SIZED_SETUPS))
+alone = pytest.mark.parametrize("setup", tiers.sample(["alone-Standard", "alone-Knative"]))
+
+
+def pause_at(weight, **fields):
+    return {"steps": [{"weight": weight, "pause": "10h"}], **fields}
+
+
+def fail_gate(scene):
+    scene.run.fails_every_gate = True
+
+
+@in_each_setup
+@pytest.mark.parametrize("is_serving", tiers.sample([False, True]))
+def test_a_weight_of_0_gives_the_only_pod_back(setup, is_serving):
+    with scenes.start(setup, ONLY_POD, quota=1) as scene:
+        scene.enter_gap()
+        if is_serving:
+            scene.reach_share(100)
+        scene.apply("weight 0")
+        assert scene.count_down(900) <= RESTART_SECONDS
+        assert (scene.requested, scene.team.shares) == ({"v1": 1}, {"v1": 100})
+        assert "a step above 0%" in scene.team.progress.summary
+
+
+@alone
+def test_an_aborted_model_does_not_wait_for_the_node_of_an_evicted_pod(setup):
+    with scenes.start(setup, ONLY_POD, nodes=1) as scene:
+        scene.enter_gap()
+        scene.abort()
+        scene.cluster.run(900)
+        assert scene.requested == {"v1": 1}
+        scene.apply("evict")
+        assert scene.count_down(900) <= RESTART_SECONDS
+
+
+@in_each_setup
+@pytest.mark.parametrize(("kind", "cause"), [("missing", "download"), ("refused", "not signed")])
+def test_the_gap_ends_if_the_new_pod_cannot_start(setup, kind, cause):
+    with scenes.start(setup, ONLY_POD, quota=1) as scene:
+        scene.apply("model", kind)
+        assert scene.count_down(900) <= 240
+        assert (scene.ready, scene.team.progress.stage) == ({"v1": 1}, "RolledBack")
+        assert cause in scene.team.progress.message
+
+
+@in_each_setup
+def test_the_gap_ends_if_no_node_fits_the_new_pod(setup):
+    with scenes.start(setup, ONLY_POD, nodes=1) as scene:
+        scene.cluster.pods.without_nodes.add("v2")
+        scene.apply("model", "good")
+        assert scene.count_down(1200) <= 300 + RESTART_SECONDS
+        assert scene.requested == {"v1": 1}
+
+
+@in_each_setup
+def test_a_model_that_loads_slowly_is_awaited(setup):
+    with scenes.start(setup, ONLY_POD, quota=1) as scene:
+        scene.apply("model", "good")
+        scene.cluster.pods.start_seconds["v2"] = 560
+        scene.cluster.run(900)
+        assert scene.ready == {"v2": 1}
+
+
+@alone
+def test_an_uninstall_in_the_gap_starts_the_version_that_has_the_traffic(setup):
+    with scenes.start(setup, ONLY_POD, quota=1) as scene:
+        scene.enter_gap()
+        scene.apply("uninstall")
+        scene.cluster.run(RESTART_SECONDS)
+        assert (scene.requested, scene.ready) == ({"v1": 1}, {"v1": 1})
+
+
+ENDINGS = {
+    "rollback": (fail_gate, "v1"),
+    "abort": (scenes.Scene.abort, "v1"),
+    "success": (lambda scene: scene.apply("plan", {"steps": [{"weight": 100}]}), "v2"),
+}
+
+
+@alone
+@pytest.mark.parametrize("room", tiers.sample(["quota", "nodes"]))
+@pytest.mark.parametrize("ending", ENDINGS)
+def test_an_idle_pod_gives_way_when_the_load_rises(setup, room, ending):
+    end, version = ENDINGS[ending]
+    with scenes.start(setup, pause_at(25, **GATED), load=2, bounds=(1, 6), **{room: 4}) as scene:
+        scene.apply("model", "good")
+        scene.reach_share(25)
+        end(scene)
+        scene.cluster.run(400)
+        scene.apply("load", 4)
+        scene.cluster.run(400)
+        assert scene.requested == scene.ready == {version: 4}
+
+
+@in_each_setup
+def test_an_urgent_fix_gets_the_only_pod_with_few_writes(setup):
+    with scenes.start(setup, ONLY_POD, quota=1) as scene:
+        writes = len(scene.cluster.api.writes)
+        scene.apply("skip")
+        assert scene.count_down(600) <= RESTART_SECONDS
+        assert (scene.ready, scene.team.shares) == ({"v2": 1}, {"v2": 100})
+        assert len(scene.cluster.api.writes) - writes < 200
+
+
+def test_an_urgent_fix_gets_the_only_pod_in_standard_mode_and_a_runtime_does_not():
+    with scenes.start("alone-Standard", ONLY_POD, quota=1) as scene:
+        scene.apply("skip")
+        scene.cluster.run(300)
+        scene.team.edit_runtime("b")
+        assert (scene.count_down(300), scene.ready) == (0, {"v2": 1})
+
+
+def test_a_model_that_is_promoted_before_it_has_a_revision_gets_the_only_pod():
+    with scenes.start("beside-Knative", ONLY_POD, quota=1) as scene:
+        scene.apply("model", "good")
+        scene.cluster.run(3)
+        scene.apply("promote")
+        assert scene.count_down(600) <= RESTART_SECONDS
+        assert scene.ready == {"v2": 1}
+
+
+@in_each_setup
+@pytest.mark.parametrize("room", tiers.sample([{}, {"quota": 12}]))
+def test_a_rollback_after_the_load_has_risen_overloads_nothing(setup, room):
+    with scenes.start(setup, pause_at(75, **GATED), load=4, bounds=(1, 12), **room) as scene:
+        scene.apply("model", "good")
+        scene.reach_share(75)
+        scene.apply("load", 10)
+        scene.cluster.run(400)
+        fail_gate(scene)
+        assert scene.count_overloaded(1200) == 0
+        assert scene.team.shares == {"v1": 100}
+
+
+@in_each_setup
+@pytest.mark.parametrize("weight", tiers.sample([75, 25]))
+def test_an_abort_after_a_rest_is_immediate_and_overloads_nothing(setup, weight):
+    with scenes.start(setup, pause_at(weight), load=8, bounds=(1, 12)) as scene:
+        scene.apply("model", "good")
+        scene.reach_share(weight)
+        scene.cluster.run(1200)
+        scene.abort()
+        assert (scene.count_overloaded(12), scene.team.shares) == (0, {"v1": 100})
+        assert scene.count_overloaded(300) == 0
+
+
+@pytest.mark.parametrize("setup", KNATIVE_SETUPS)
+@pytest.mark.parametrize("room", tiers.sample(["quota", "nodes"]))
+def test_wait_ends_after_a_revert_to_the_model_that_serves(setup, room):
+    with scenes.start(setup, ONLY_POD, **{room: 1}) as scene:
+        scene.apply("model", "missing")
+        scene.cluster.run(600)
+        assert not scene.is_wait_met("rollout")
+        scene.apply("revert")
+        assert scene.count_down(60) == 0
+        assert scene.is_wait_met("rollout")
+        assert scene.is_wait_met("condition=Ready")
+
+        scene.team.edit_runtime("b")
+        assert not scene.is_wait_met("rollout")

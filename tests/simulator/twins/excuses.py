@@ -1,18 +1,24 @@
-"""Every way in which a planned service may be worse than its twin. Nothing else is allowed."""
+"""Every way in which a planned service may be worse than its twin. Nothing else is allowed.
+
+Each excuse has a limit in pods and one in seconds. Most last for one *recovery*: the time in which
+a pod stops, another loads, and the autoscalers see that. One that lasts while a step stands still
+ends after `MAX_STEP_SECONDS`, by when a history has applied the remedy that the status names.
+"""
 
 import math
 
+from ingressctl.api.kserve.rollout_plans import DEFAULT_OUTAGE_TIMEOUT
 from ingressctl.api.kserve.rollout_waits import LONG_WAIT
 from ingressctl.core.kinds import KNATIVE_REVISION
 from ingressctl.core.status import conditions
+from tests.simulator.twins.histories import UNSTARTABLE
 from tests.simulator.twins.traffic import SLOW_FACTOR, TICK_SECONDS
 
 WINDOW_SECONDS, DEADLINE_SECONDS = 60, 660
-
-
-def is_sized_by_kserve(run):
-    """Beside KServe in Standard mode, the sizes are KServe's. The status says so."""
-    return run.history.setup == "beside-Standard"
+MAX_STEP_SECONDS = 3000
+GIVE_UP_SECONDS = 330
+"""How long the gap may last without any progress of the new pod."""
+EDITS = ("model", "bounds", "revert", "skip", "promote", "promotion", "plan", "weight 0")
 
 
 def is_retried_by_knative(run):
@@ -34,46 +40,46 @@ def count_asked(run, tick):
 
 def count_above_room(twin, tick):
     """Pods survive a quota that is lowered below them, but none that is replaced comes back."""
-    recent = twin.samples[max(tick - _count_recovery_ticks(twin), 0) : tick + 1]
+    recent = _list_recent(twin.samples, tick, _count_recovery_seconds(twin))
     return max(0, *(sample.running - sample.room for sample in recent))
 
 
-def has_slower_model(run, twin, tick):
-    """The twin may never get a slower model to start, and then needs fewer pods."""
-    return run.samples[tick].is_slow and not twin.samples[tick].is_slow
+def count_slower(run, twin, tick):
+    """The twin may never get a slower model to start, and then needs half of the pods."""
+    is_slower = run.samples[tick].is_slow and not twin.samples[tick].is_slow
+    return run.samples[tick].load * (SLOW_FACTOR - 1) if is_slower else 0
 
 
 def count_head_start(twin, tick):
     """The twin's update may happen to have started the pods that a later load needs."""
-    ticks = twin.history.load_seconds // TICK_SECONDS
-    recent = twin.samples[max(tick - ticks, 0) : tick + 1]
-    return ticks if any(sample.created > sample.largest for sample in recent) else 0
+    recent = _list_recent(twin.samples, tick, twin.history.load_seconds)
+    return len(recent) if any(sample.created > sample.largest for sample in recent) else 0
 
 
 def count_lack(run, tick):
     """Return how many more pods than its twin the service may lack for its load."""
-    load = run.samples[tick].load
-    # An autoscaler reports whole pods, so a need that is read from one can be one short.
-    # A share is a whole percentage.
-    rounding = 1 + load / 100 if load > 1 else 0.5
+    progress, sample = run.moments[tick].progress, run.samples[tick]
+    recovery, load = _count_recovery_seconds(run), sample.load
+    # A share is a whole percentage. An autoscaler reports whole pods, so the need can be one short.
+    rounding = load / 100
+    if _is_moving(run, tick):
+        rounding += 1 if load > 1 else 0.5
+        rounding += bool(progress and progress.wait == "Pods")  # or it would stop an exchange
+    if sample.is_slow and _has_moved(run, tick, recovery):
+        rounding += load / SLOW_FACTOR  # as in the twin, only traffic shows that a model is slower
     # The owner's lower maximum may reach the serving pods before the twin's new revision is ready.
     # If it is raised again, the pods that it has cost must load, perhaps after a canary's.
-    recent = run.moments[max(tick - 2 * _count_recovery_ticks(run), 0) : tick + 1]
+    recent = _list_recent(run.moments, tick, 2 * recovery)
     above_maximum = max(load - min(moment.bounds["maxReplicas"] for moment in recent), 0)
-    if _was_load_hidden(run, tick) or _starts_cold(run, tick):
-        return math.inf
-    progress, sample = run.moments[tick].progress, run.samples[tick]
-    if progress and progress.wait == "Pods":  # so that rounding stops no exchange, one more passes
-        rounding += 1
-    if sample.is_slow and _has_moved(run, tick, _count_recovery_ticks(run)):
-        rounding += load / SLOW_FACTOR  # as in the twin, only traffic shows that a model is slower
-    return rounding + above_maximum + count_below_minimum(run, tick)
+    return rounding + above_maximum + _starts_cold(run, tick) + count_below_minimum(run, tick)
 
 
-def may_exceed_maximum(run, tick):
+def count_above_maximum(run, tick):
     """A lower maximum may be meant for a new model, so it waits until KServe has written it."""
-    is_blocked = run.history.setup == "beside-Knative" and run.samples[tick].is_quota_full
-    return is_blocked or is_sized_by_kserve(run)
+    if run.history.setup != "beside-Knative" or not run.samples[tick].is_quota_full:
+        return 0
+    earlier = max(moment.bounds["maxReplicas"] for moment in run.moments[: tick + 1])
+    return earlier - run.moments[tick].bounds["maxReplicas"]
 
 
 def is_left_to_knative(run, tick):
@@ -86,152 +92,176 @@ def is_left_to_knative(run, tick):
 
 def count_below_minimum(run, tick):
     """Return by how many pods the service may stay below `minReplicas`."""
-    if is_sized_by_kserve(run) or _is_recovering(run, tick) or _is_down_by_consent(run, tick):
-        return math.inf
+    if _is_down_by_consent(run, tick):
+        return count_asked(run, tick) + run.samples[tick].load
     # A version without traffic, such as a canary that starts, takes one pod's room.
-    recent = run.samples[max(tick - _count_recovery_ticks(run), 0) : tick + 1]
-    is_room_full = any(sample.is_room_full for sample in recent)
-    return _is_short_by_consent(run, tick) + is_room_full + _count_lowered(run, tick)
+    recent = _list_recent(run.samples, tick, _count_recovery_seconds(run))
+    is_room_full = any(sample.is_room_full for sample in recent) and _is_moving(run, tick)
+    short = _is_short_by_consent(run, tick) + is_room_full + _count_lowered(run, tick)
+    return short + _count_lost(run, tick) + _count_sized_by_kserve(run, tick)
 
 
 def count_remembered_ticks(run, tick):
     """A rollout keeps the pods of a peak until it rests, and with `maxSurge: 100%` to its end."""
-    ticks = int((LONG_WAIT.total_seconds() + 3 * WINDOW_SECONDS) / TICK_SECONDS)
-    plan = run.moments[max(tick - ticks, 0)].plan
-    has_begun = _has_happened(run, tick, "model", seconds=ticks * TICK_SECONDS)
-    is_recent = has_begun or _has_moved(run, tick, ticks)
-    return tick if is_recent or plan.get("maxSurge") == "100%" else 0
+    seconds = LONG_WAIT.total_seconds() + 3 * WINDOW_SECONDS
+    if _list_recent(run.moments, tick, seconds)[0].plan.get("maxSurge") == "100%":
+        seconds = MAX_STEP_SECONDS
+    is_recent = _has_happened(run, tick, "model", seconds=seconds) or _has_moved(run, tick, seconds)
+    return tick if is_recent else 0
 
 
 def count_surplus(run, tick):
     """Return how many pods the service may have above twice its twin's."""
-    if is_sized_by_kserve(run):
-        return math.inf
     # Knative keeps the pods of a replaced revision that never started until its deadline.
-    is_stuck = any(event.value == "stuck" for event in run.log)
-    if is_stuck and _has_happened(run, tick, "bounds", "model", "revert", seconds=DEADLINE_SECONDS):
-        return math.inf
-    if _has_rolling_update(run):
-        return run.samples[tick].largest
-    return int(_has_idle_predictor(run, tick))
+    is_stuck = any(event.value in ("stuck", "missing") for event in run.log)
+    edits = _list_events(run, tick, ("bounds", "model", "revert", "skip"), DEADLINE_SECONDS)
+    minimum = max(moment.bounds["minReplicas"] for moment in run.moments[: tick + 1])
+    abandoned = len(edits) * max(minimum, 1) if is_stuck else 0
+    updating = run.samples[tick].largest if _has_rolling_update(run, tick) else 0
+    return abandoned + updating + _has_idle_predictor(run, tick)
 
 
 def count_final_pods(run, twin):
-    """A rejected model keeps one pod for debugging."""
-    progress = run.moments[-1].progress
-    if is_sized_by_kserve(run):
-        return math.inf
+    """A rejected model keeps one pod for debugging, unless the serving one lacks room."""
+    progress, sample = run.moments[-1].progress, run.samples[-1]
     is_rejected = progress is not None and progress.phase == "RolledBack"
-    rejected = is_rejected * (1 + _has_rolling_update(run))
+    has_old_pod = run.history.setup.endswith("Standard") and len(run.kinds) > 1
+    rejected = (1 + has_old_pod) if is_rejected and not sample.is_room_full else 0
     return rejected + max(count_asked(run, -1) - twin.samples[-1].largest, 0)
 
 
-def may_be_unready(run, tick):
-    """Return whether the service may be unready, or have a full quota."""
-    moment, progress = run.moments[tick], run.moments[tick].progress
-    if is_sized_by_kserve(run) or _is_recovering(run, tick) or _has_idle_predictor(run, tick):
+def may_fill_quota(run, tick):
+    """While traffic moves, a rollout may take the quota's last pod."""
+    moment, progress, sample = run.moments[tick], run.moments[tick].progress, run.samples[tick]
+    if not _is_moving(run, tick):
+        return _count_sized_by_kserve(run, tick) or count_asked(run, tick) >= sample.room
+    if progress is None or progress.wait or not progress.is_open or run.history.metric == "both":
         return True
-    if progress is None or progress.is_complete:
-        return _is_short_by_consent(run, tick)
-    if progress.wait or progress.phase == "RolledBack":  # its latest revision is not ready
-        return True
-    if run.history.metric == "both":  # each version asks for the pods of the whole load
-        return True
-    # The step needs the quota's last pod, or the plan keeps it for a rollback.
-    sample = run.samples[tick]
+    # The step needs that pod, or the plan keeps it for a rollback.
     need = max(progress.size.needed if progress.size else 1, _count_load(sample))
     parts = (math.ceil(need * share / 100) for share in (progress.share, 100 - progress.share))
     is_needed = sum(max(pods, 1) for pods in parts) >= min(sample.created, sample.room)
-    return is_needed or moment.plan.get("maxSurge") == "100%"
+    return is_needed or moment.plan.get("maxSurge") == "100%" or _count_sized_by_kserve(run, tick)
 
 
-def _list_outages(run, tick):
-    """Return the sizes whose outage the status has announced, and whose pods may still load."""
-    recent = run.moments[max(tick - _count_recovery_ticks(run), 0) : tick + 1]
-    sizes = (moment.progress.size for moment in recent if moment.progress)
-    return [size for size in sizes if size and size.outage_since]
+def may_be_unready(run, tick):
+    """A service is unready while a pod that it asks for loads or has no room."""
+    sample, recovery = run.samples[tick], _count_recovery_seconds(run)
+    if _is_down_by_consent(run, tick) or _has_moved(run, tick, recovery):
+        return True
+    if _has_happened(run, tick, *EDITS, "load", "room", "evict", "crash", "abort"):
+        return True
+    is_blocked = sample.is_short_of_room or (sample.is_quota_full and "beside" in run.history.setup)
+    return is_blocked and _is_moving(run, tick)
+
+
+def _is_moving(run, tick):
+    """Return whether traffic has just moved, or an open step is still within its time."""
+    recovery = _count_recovery_seconds(run)
+    recent = (moment.progress for moment in _list_recent(run.moments, tick, recovery))
+    is_open = any(item and (item.is_open or item.stage == "RollingBack") for item in recent)
+    seconds = MAX_STEP_SECONDS + 2 * run.history.load_seconds if is_open else recovery
+    return _has_moved(run, tick, seconds) or _has_happened(run, tick, *EDITS, seconds=seconds)
+
+
+def _count_sized_by_kserve(run, tick):
+    """Beside KServe in Standard mode, a canary has one fixed pod, which the predictor gives up."""
+    progress = run.moments[tick].progress
+    if run.history.setup != "beside-Standard" or not (progress or _is_moving(run, tick)):
+        return 0
+    return 1 + (count_asked(run, tick) * progress.share / 100 if progress else 0)
 
 
 def _is_short_by_consent(run, tick):
-    """`maxSurge: 0` allows one pod less."""
-    return bool(_list_outages(run, tick))
+    """`maxSurge: 0` allows one pod less while the traffic moves."""
+    recent = _list_recent(run.moments, tick, _count_recovery_seconds(run))
+    sizes = (moment.progress.size for moment in recent if moment.progress)
+    return any(size and size.outage_since for size in sizes) and _is_moving(run, tick)
 
 
 def _is_down_by_consent(run, tick):
-    """If that is the only pod, none serves, whatever the load or the bounds become meanwhile."""
-    return any(size.needed == 1 for size in _list_outages(run, tick))
+    """If that is the only pod, each time that it changes hands costs one stop and one load."""
+    seconds, kinds = _count_recovery_seconds(run), set(run.kinds.values())
+    if "stuck" in kinds:  # nothing tells it from a model that loads slowly
+        seconds += DEFAULT_OUTAGE_TIMEOUT.total_seconds()
+    elif not kinds.isdisjoint(UNSTARTABLE):
+        seconds += GIVE_UP_SECONDS
+    recent = _list_recent(run.moments, tick, seconds)
+    sizes = (moment.progress and moment.progress.size for moment in recent)
+    holders = {
+        (size.is_stable_stopped, size.is_stable_restarting) if size else () for size in sizes
+    }
+    has_changed_hands = len(holders) > 1 and any(map(any, holders))
+    is_replaced = _has_happened(run, tick, "skip", "promote", "revert") and run.history.has_no_spare
+    return has_changed_hands or (is_replaced and run.history.setup == "alone-Standard")
 
 
 def _count_lowered(run, tick):
     """A lower minimum applies sooner too, so its pods must load again if it is soon raised."""
     minima = [moment.bounds["minReplicas"] for moment in run.moments[: tick + 1]]
-    start = max(tick - _count_recovery_ticks(run), 0)
-    lowest = min(minima[start:])
-    before = minima[: minima.index(lowest, start) + 1]
-    return min(max(before), minima[-1]) - lowest
+    recent = _list_recent(minima, tick, _count_recovery_seconds(run))
+    before = minima[: minima.index(min(recent), len(minima) - len(recent)) + 1]
+    return min(max(before), minima[-1]) - min(recent)
 
 
-def _was_load_hidden(run, tick):
-    """A rollback is sized by the stable version's autoscaler, whose minimum can hide a rise."""
+def _count_lost(run, tick):
+    """A crash or an eviction takes one pod. Then, as in an abort, all traffic may move at once.
+
+    The stable version lacks the pods for which the cluster or the plan has left it no room.
+    """
+    lost = 0
+    for event in _list_events(run, tick, ("crash", "evict", "abort"), _count_recovery_seconds(run)):
+        before = min(max(event.seconds // TICK_SECONDS - 1, 0), tick)
+        moment, sample = run.moments[before], run.samples[before]
+        size = moment.progress and moment.progress.size
+        is_limited = sample.room <= 2 * count_asked(run, before) or "maxSurge" in moment.plan
+        lost += (event.kind != "abort") + (size.missing if size and is_limited else 0)
+    return lost
+
+
+def _has_rolling_update(run, tick):
+    """A Standard-mode canary that gets another model has a rolling update of its own."""
+    return _has_happened(run, tick, "replacement", seconds=MAX_STEP_SECONDS)
+
+
+def _starts_cold(run, tick):
+    """A stable version that its owner lets scale to zero does so once it has no traffic."""
+    is_recent = _has_moved(run, tick, _count_recovery_seconds(run))
+    return is_recent and not run.moments[tick].bounds["minReplicas"] and run.samples[tick].load == 1
+
+
+def _has_idle_predictor(run, tick):
+    """A Standard-mode predictor keeps one pod from a success to the end of the promotion."""
     progress = run.moments[tick].progress
-    if progress is None or progress.phase != "RolledBack":
-        return False
-    ticks = _count_recovery_ticks(run)
-    earlier = (moment.progress for moment in run.moments[max(tick - ticks, 0) : tick])
-    sizes = (item.size for item in earlier if item and item.is_open and item.size)
-    return any(size.needed > max(size.measured, size.basis.minimum) for size in sizes if size.basis)
+    is_waiting = progress and progress.is_complete and _has_moved(run, tick, MAX_STEP_SECONDS)
+    is_idle = is_waiting or _has_happened(run, tick, "promotion")
+    return bool(is_idle) and run.history.setup.endswith("Standard")
 
 
 def _count_recovery_seconds(run):
     return 2 * WINDOW_SECONDS + run.history.stop_seconds + run.history.load_seconds
 
 
-def _count_recovery_ticks(run):
-    return _count_recovery_seconds(run) // TICK_SECONDS
-
-
-def _has_moved(run, tick, ticks):
-    recent = run.samples[max(tick - ticks, 0) : tick + 1]
-    return any(sample.shares != recent[-1].shares for sample in recent)
-
-
 def _count_load(sample):
     return sample.load * (SLOW_FACTOR if sample.is_slow else 1)
 
 
-def _is_recovering(run, tick):
-    """A crash takes a pod, and an abort moves all traffic at once. New pods must then load.
-
-    In Standard mode, so does an edit that removes the canary's pods, of which IC7225 warns.
-    """
-    edits = ("revert", "replacement") if run.history.setup == "alone-Standard" else ()
-    return _has_happened(run, tick, "crash", "abort", *edits)
+def _list_recent(items, tick, seconds):
+    return items[max(tick - int(seconds // TICK_SECONDS), 0) : tick + 1]
 
 
-def _has_rolling_update(run):
-    """A Standard-mode canary that gets another model has a rolling update of its own."""
-    models = sum(event.kind == "model" for event in run.log)
-    return run.history.setup == "alone-Standard" and models > 1
+def _has_moved(run, tick, seconds):
+    recent = _list_recent(run.samples, tick, seconds)
+    return any(sample.shares != recent[-1].shares for sample in recent)
 
 
-def _starts_cold(run, tick):
-    """A stable version that its owner lets scale to zero does so once it has no traffic."""
-    progress, bounds = run.moments[tick].progress, run.moments[tick].bounds
-    is_rejected = progress and progress.phase == "RolledBack"
-    is_recent = _has_moved(run, tick, _count_recovery_ticks(run))
-    return is_rejected and is_recent and not bounds["minReplicas"] and run.samples[tick].load == 1
-
-
-def _has_idle_predictor(run, tick):
-    """A Standard-mode predictor keeps one pod after a success, and grows in the promotion."""
-    if run.history.setup != "alone-Standard":
-        return False
-    progress = run.moments[tick].progress
-    return bool(progress and progress.is_complete) or _has_happened(run, tick, "promotion")
+def _list_events(run, tick, kinds, seconds):
+    events = (event for event in run.log if event.kind in kinds)
+    return [
+        item for item in events if -TICK_SECONDS <= tick * TICK_SECONDS - item.seconds <= seconds
+    ]
 
 
 def _has_happened(run, tick, *kinds, seconds=0):
     """Return whether such an event is recent enough that its pods may still be missing."""
-    seconds = seconds or _count_recovery_seconds(run)
-    ages = (tick * TICK_SECONDS - event.seconds for event in run.log if event.kind in kinds)
-    return any(-TICK_SECONDS <= age <= seconds for age in ages)
+    return bool(_list_events(run, tick, kinds, seconds or _count_recovery_seconds(run)))

@@ -28,11 +28,14 @@ def run(history):
     with runs.start(history, has_plan=True) as planned:
         try:
             planned.play(history.events)
-            planned.finish()
-            planned.check_quiet()
+            if planned.is_uninstalled:
+                planned.check_uninstalled()
+            else:
+                planned.finish()
+                planned.check_quiet()
         finally:
             print(planned.log)
-        seconds = planned.seconds
+        seconds = len(planned.samples) * TICK_SECONDS
     # Knative itself flaps while a routed revision has no ready pod, and its minimum does not fit.
     # A twin in that loop ends there.
     with runs.start(history, has_plan=False) as twin, suppress(runs.WriteLoopError):
@@ -54,15 +57,15 @@ def compare(planned, twin):
             streak = streak + 1 if problem and not excuses.is_left_to_knative(planned, tick) else 0
             if streak > ticks:
                 raise _build_error(invariant, problem, planned, twin, tick)
-    if len(twin.samples) >= len(planned.samples):
+    if len(twin.samples) >= len(planned.samples) and not planned.is_uninstalled:
         _compare_ends(planned, twin)
 
 
 def _compare_ends(planned, twin):
     last = len(planned.samples) - 1
     extra = planned.samples[last].created - twin.samples[last].created
-    is_slower = excuses.has_slower_model(planned, twin, last)
-    is_excused = is_slower or excuses.is_left_to_knative(planned, last)
+    extra -= excuses.count_slower(planned, twin, last)
+    is_excused = excuses.is_left_to_knative(planned, last)
     if extra > excuses.count_final_pods(planned, twin) and not is_excused:
         problem = f"{extra} more pods are left"
         raise _build_error("it ends with no more pods", problem, planned, twin, last)
@@ -74,11 +77,13 @@ def _list_recent(twin, tick, ticks=LAG_TICKS):
 
 def _find_lack(planned, twin, tick):
     lack = planned.samples[tick].lack
-    if not lack or excuses.has_slower_model(planned, twin, tick):
+    if not lack:
         return ""
     ticks = LAG_TICKS + excuses.count_head_start(twin, tick)
     more = lack - max(sample.lack for sample in _list_recent(twin, tick, ticks))
-    more -= excuses.count_above_room(twin, tick)
+    more -= excuses.count_above_room(twin, tick) + excuses.count_slower(planned, twin, tick)
+    if more <= 0:
+        return ""
     return f"{more:.1f} more pods are missing" if more > excuses.count_lack(planned, tick) else ""
 
 
@@ -88,10 +93,11 @@ def _find_ignored_bound(planned, twin, tick):
         return ""
     recent = _list_recent(twin, tick, LAG_TICKS + excuses.count_head_start(twin, tick))
     if sample.largest > max(bounds["maxReplicas"], *(item.largest for item in recent)):
-        return "" if excuses.may_exceed_maximum(planned, tick) else "a version exceeds maxReplicas"
+        above = sample.largest - bounds["maxReplicas"] - excuses.count_above_maximum(planned, tick)
+        return "a version exceeds maxReplicas" if above > 0 else ""
     missing = min(bounds["minReplicas"], *(item.ready for item in recent)) - sample.ready
     missing -= excuses.count_above_room(twin, tick)
-    is_excused = missing <= excuses.count_below_minimum(planned, tick)
+    is_excused = missing <= 0 or missing <= excuses.count_below_minimum(planned, tick)
     return "" if is_excused else "fewer than minReplicas pods serve"
 
 
@@ -107,12 +113,15 @@ def _find_surplus(planned, twin, tick):
 
 
 def _find_unready(planned, twin, tick):
-    def is_usable(sample):
-        return sample.is_ready and not sample.is_quota_full
-
-    if is_usable(planned.samples[tick]) or not is_usable(twin.samples[tick]):
+    sample, other = planned.samples[tick], twin.samples[tick]
+    if not other.is_ready or other.is_quota_full:
         return ""
-    return "" if excuses.may_be_unready(planned, tick) else "it is unready, or its quota is full"
+    if sample.is_quota_full and not excuses.may_fill_quota(planned, tick):
+        return "its quota is full"
+    # Ready is about the latest spec, so a model without a pod need not have it.
+    is_due = sample.has_new_pod or planned.team.mode == "Standard"
+    is_wrong = is_due and not (sample.is_ready or excuses.may_be_unready(planned, tick))
+    return "it is unready" if is_wrong else ""
 
 
 def _build_error(invariant, problem, planned, twin, tick):

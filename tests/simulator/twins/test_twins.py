@@ -13,9 +13,14 @@ FIRST_SEED = int(os.environ.get("INGRESSCTL_TWIN_SEED", "0"))
 FOUND_FAULTS = (275, 280, 329, 410, 904, 1087, 1101, 1145, 1166, 1270, 1300, 1387, 1580, 1618, 1886)
 
 
-@pytest.mark.parametrize("seed", tiers.sample((*range(100), *FOUND_FAULTS), 12))
+@pytest.mark.parametrize("seed", tiers.sample(range(100), 11))
 def test_a_sample_of_histories(seed):
     invariants.run(histories.draw(seed))
+
+
+@pytest.mark.parametrize("seed", tiers.sample(FOUND_FAULTS))
+def test_the_histories_that_have_found_a_fault(seed):
+    invariants.run(histories.draw_ordinary(seed))
 
 
 @pytest.mark.soak

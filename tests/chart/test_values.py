@@ -109,6 +109,7 @@ def test_the_templates_know_no_further_values() -> None:
         "gateway.service",
         "gateway.trustedProxies",
         "gatewayResource",
+        "webhook",
     }
     assert used - known == {*parents, *ingress}
 

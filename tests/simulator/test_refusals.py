@@ -142,12 +142,6 @@ HARMS = {
         build_service(GREEN, transformer=TRANSFORMER),
         "IC7404",
     ),
-    "a promotion in one edit": (
-        True,
-        build_service(V1, canary=build_canary("v2", 100)),
-        build_service(V2),
-        "IC7402",
-    ),
     "a port's number and name": (
         False,
         build_service(AT_8080),
@@ -219,6 +213,11 @@ SAFE_SERIES = {
         True,
         build_service(V1, canary=build_canary("v2", 100), transformer=TRANSFORMER),
         build_service(V1, transformer=TRANSFORMER),
+    ),
+    "a promotion in one edit": (
+        True,
+        build_service(V1, canary=build_canary("v2", 100)),
+        build_service(V2),
     ),
     "a promotion in two edits": (
         True,

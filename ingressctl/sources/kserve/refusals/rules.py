@@ -24,7 +24,6 @@ RULES: tuple[Rule, ...] = (
     plan_edits.check_predictor,
     plan_edits.check_release,
     workload_edits.check_rename,
-    workload_edits.check_promotion,
     workload_edits.check_ports,
     unserved_shares.check,
 )

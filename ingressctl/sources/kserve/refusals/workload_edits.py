@@ -75,36 +75,6 @@ def _suggest_rename(
     )
 
 
-def check_promotion(before: ServiceScope, after: ServiceScope) -> Iterator[Finding]:
-    """Report a canary's traffic that returns to the old model while the predictor loads the new."""
-    if not (before.service.canaries and _applies(before, after)) or _hands_over(after):
-        return
-    name, old, new = after.service.object_name("predictor"), *_compute_shares(before, after)
-    is_renamed = name != before.service.object_name("predictor")
-    if is_renamed or new[name] <= old[name]:
-        return
-    model = model_identity.identify_component(after, "predictor")
-    if model == model_identity.identify_component(before, "predictor"):
-        return  # an abort, or the last edit of a promotion
-    is_promoted = any(
-        model_identity.identify_canary(before, canary.predictor.name or "") == model
-        for canary in before.service.canaries
-        if old[before.service.canary_name(canary)]
-    )
-    if is_promoted and _has_pods(before, name):
-        yield Finding.of(
-            codes.OLD_MODEL_GAINS_TRAFFIC,
-            after.service.ref,
-            path="spec.predictor",
-            name=after.service.name,
-            namespace=after.service.namespace,
-            backend=name,
-            model="its old model",
-            old=old[name],
-            new=new[name],
-        )
-
-
 def check_ports(before: ServiceScope, after: ServiceScope) -> Iterator[Finding]:
     """Report each workload in use whose Service cannot reach both its old and its new pods."""
     if not _applies(before, after):

@@ -13,7 +13,7 @@ from e2e.bed.prerequisites import UnavailableError
 
 ROOT = Path(__file__).resolve().parents[2]
 FIRST, PREVIOUS = "5e5c837", "1b727284"
-LATEST, LATEST_VERSION = "7d7c1968", "0.11.0"
+LATEST, LATEST_VERSION = "8b48abf0", "0.12.0"
 LAST_WITH_CHART_CERTIFICATE = WITH_KEYS = "5ccb62f7"
 LAST_WITHOUT_SIZES = "ab801b4d"
 

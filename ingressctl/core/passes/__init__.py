@@ -1,6 +1,8 @@
 """Passes that enforce invariants on routes before a provider translates them.
 
-Each pass takes one owner's routes and returns them, possibly modified, with findings.
+Each pass takes one owner's routes and returns them, possibly modified, with findings. A source runs
+them while it builds, so that its status names only the hosts that remain. The stage `restrict`
+checks privacy again, because it also sees the stored routes that a failed or paused build keeps.
 """
 
 from __future__ import annotations

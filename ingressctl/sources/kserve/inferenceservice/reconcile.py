@@ -1,4 +1,8 @@
-"""Reconcile an InferenceService: configuration, mode, components, routes, status."""
+"""Reconcile an InferenceService: configuration, mode, components, routes, status.
+
+This is the `build` stage for that kind. A valid service goes through the components phase, which
+builds its workloads, and then through the routing phase. A rollout runs both with its own weights.
+"""
 
 from __future__ import annotations
 
@@ -59,20 +63,25 @@ else:
     rollout_phase = DeferredModule("ingressctl.sources.kserve.rollouts.phase")
 
 # Named here, so that a server loads them at startup.
-_reconcile_rollout, _add_kserve_rollout = rollout_phase.reconcile, kserve_rollout_phase.reconcile
+_reconcile_rollout = rollout_phase.reconcile
+_add_kserve_rollout = kserve_rollout_phase.reconcile
 
 
 def reconcile(obj: Raw, *, reader: Reader, now: datetime) -> Outcome:
     """Return the desired workloads, routes and status of an InferenceService."""
     settings = reader.settings
-    outcome = Outcome(keep=KEEP_ALL) if settings.has_only_rollouts else _build(obj, reader, now)
+    if settings.has_only_rollouts:
+        outcome = Outcome(keep=KEEP_ALL)
+    else:
+        outcome = _add_records(obj, _validate_and_build(obj, reader, now), reader)
     if settings.controller.drives_revisions and rollouts.has_plan_or_state(obj):
         return _add_kserve_rollout(obj, outcome, reader, now)
     return outcome
 
 
-def _build(obj: Raw, reader: Reader, now: datetime) -> Outcome:
-    outcome = _record_generation(obj, _reconcile(obj, reader, now), reader)
+def _add_records(obj: Raw, outcome: Outcome, reader: Reader) -> Outcome:
+    """Add what a service reports and stores even if its spec is rejected."""
+    outcome = _record_generation(obj, outcome, reader)
     outcome = knative_exposure.report(obj, outcome, reader)
     outcome = private_hosts.record_tags(obj, outcome, reader)
     if reader.settings.manages_workloads and is_terminating(obj):
@@ -92,7 +101,7 @@ def _record_generation(obj: Raw, outcome: Outcome, reader: Reader) -> Outcome:
     return replace(outcome, status={**status, "observedGeneration": generation})
 
 
-def _reconcile(obj: Raw, reader: Reader, now: datetime) -> Outcome:
+def _validate_and_build(obj: Raw, reader: Reader, now: datetime) -> Outcome:
     try:
         service = views.read(obj, reader)
         config = configuration.load(reader)

@@ -1,4 +1,4 @@
-"""The routing phase: select the provider, build the routes, report them, and run the passes.
+"""The routing phase: select the provider, build the routes, report them, and check their hosts.
 
 Each mode has one module that selects the routes and changes nothing (`standard_mode`,
 `knative_mode`), and one that writes the status from that selection (`standard_status`,
@@ -79,7 +79,7 @@ def run_routing_phase(
     if service.stopped:
         return stopping.reconcile_routes(context, deployment_mode), provider
     route = _route_standard if deployment_mode == "Standard" else _route_knative
-    routing = _run_passes(route(context), context)
+    routing = _check_routes(route(context), context)
     if not reader.is_enabled(Switch.PRUNE_STALE_ROUTES):
         routing = replace(routing, keep=KEEP_ALL)
     return routing, provider
@@ -123,8 +123,8 @@ def _fail_routing(text: str) -> tuple[RoutingResult, str]:
     return RoutingResult(keep=KEEP_ALL, errors=(ReconcileFailure(text, "routes"),)), ""
 
 
-def _run_passes(routing: RoutingResult, context: RoutingContext) -> RoutingResult:
-    """Run the route passes and report host conflicts in the status."""
+def _check_routes(routing: RoutingResult, context: RoutingContext) -> RoutingResult:
+    """Remove the hosts that the service may not have, and report them in the status."""
     routes, found = passes.apply(routing.routes, context.reader)
     if not found:
         return routing

@@ -28,7 +28,11 @@ from ingressctl.sources.kserve.inferenceservice import variant_options
 
 
 class Tags(Value, frozen=True):
-    """Everything that the spec and the configuration say about a service's tags."""
+    """How a service's tags are routed: for which components, by which header and at which hosts.
+
+    The tags' names are `stable` and those of the canaries. In Knative mode, they come from the
+    components' traffic instead; see `routes.knative_tags`.
+    """
 
     is_enabled: bool = False
     """Whether the service itself has tag routing."""

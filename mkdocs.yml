@@ -29,17 +29,13 @@ nav:
   - Overview: index.md
   - Getting started:
       - getting-started/tutorial.md
-      - Other ways to start:
-          - getting-started/istio-canary.md
-          - getting-started/local.md
-          - getting-started/cluster.md
-          - getting-started/production.md
+      - getting-started/local.md
+      - getting-started/cluster.md
   - concepts.md
   - guarantees.md
   - Install:
       - install/helm.md
       - install/istio-mesh.md
-      - install/kubeflow.md
       - install/upgrade.md
       - install/from-kserve.md
       - install/from-knative.md
@@ -58,6 +54,7 @@ nav:
       - guides/language-models.md
       - guides/llm-services.md
       - guides/inferencegraph.md
+      - knative/scale-to-zero.md
   - Gateways:
       - gateways/index.md
       - gateways/istio.md
@@ -66,9 +63,6 @@ nav:
       - gateways/ingress.md
       - gateways/envoy.md
       - gateways/custom.md
-  - Knative:
-      - knative/scale-to-zero.md
-      - knative/services.md
   - Operations:
       - operations/troubleshooting.md
       - operations/monitoring.md
@@ -86,7 +80,6 @@ nav:
           - reference/pull-request-gate.md
           - reference/repositories.md
           - reference/kserve-releases.md
-          - reference/knative-commands.md
           - reference/kubeconfig.md
       - Models:
           - reference/canaries.md
@@ -94,14 +87,11 @@ nav:
           - reference/rollouts-beside-kserve.md
           - reference/authentication.md
           - reference/model-host.md
-          - reference/llm-services.md
-          - reference/inferencegraph.md
           - reference/model-pods.md
           - reference/conditions.md
       - Gateways:
           - reference/built-in-gateway.md
           - reference/gateways.md
-          - reference/moves.md
           - reference/route-updates.md
           - reference/ingress-classes.md
           - reference/provider-api.md
@@ -115,7 +105,6 @@ nav:
           - reference/controller.md
           - reference/admission.md
           - reference/isolation.md
-          - reference/restore.md
           - reference/metrics.md
           - reference/rbac.md
           - reference/limits.md
@@ -126,8 +115,5 @@ nav:
           - reference/switches.md
   - Development:
       - development/architecture.md
-      - development/temporary-states.md
-      - development/benchmarks.md
-      - development/conformance.md
       - development/releasing.md
   - contents.md

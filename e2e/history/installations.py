@@ -38,6 +38,7 @@ class Installation:
     has_paths: bool = True
     has_sidecars: bool = False
     has_login: bool = False
+    heading: str = "Install"
 
     def __str__(self) -> str:
         return self.name
@@ -48,7 +49,7 @@ class Installation:
     def install(self, bed: Bed, flags: str = "", checkout: Path | None = None) -> Terminal:
         """Install everything in an empty cluster that runs pods."""
         self.install_gateway(bed)
-        shell = scenarios.install(bed, self.page, f"{self.flags} {flags}", checkout)
+        shell = scenarios.install(bed, self.page, f"{self.flags} {flags}", checkout, self.heading)
         self.expose(bed)
         chart.wait_for_release(bed)
         return shell
@@ -59,7 +60,7 @@ class Installation:
         if self.has_sidecars:
             istio_mesh.enable_injection(bed, name)
         if self.has_login:
-            for heading in ("Serve a model", "Serve a graph or transformer"):
+            for heading in scenarios.KUBEFLOW_POLICIES:
                 policies = terminal.read_block(heading, "yaml", self.page)
                 bed.apply(policies.replace("team-a", name))
 
@@ -80,11 +81,12 @@ ENVOY_GATEWAY = Installation(
 )
 KUBEFLOW = Installation(
     "kubeflow",
-    scenarios.KUBEFLOW_PAGE,
+    scenarios.MESH_PAGE,
     _HOP,
     lambda bed: kubeflow.install(bed, scenarios.get_token(bed)[1]),
     has_sidecars=True,
     has_login=True,
+    heading=scenarios.KUBEFLOW_INSTALL,
 )
 CONTOUR = Installation(
     "contour",

@@ -17,7 +17,8 @@ from e2e.bed.bed import Bed
 from e2e.terminal import Terminal
 
 MESH_PAGE = terminal.ROOT / "docs" / "install" / "istio-mesh.md"
-KUBEFLOW_PAGE = terminal.ROOT / "docs" / "install" / "kubeflow.md"
+KUBEFLOW_INSTALL = "Install on Kubeflow"
+KUBEFLOW_POLICIES = ("Serve a model on Kubeflow", "Serve a graph or transformer")
 
 _FLAGS = (
     "--set replicas=1,knativeServing.activator.replicas=1"
@@ -34,13 +35,15 @@ spec:
 """
 
 
-def install(bed: Bed, page: Path, flags: str = "", checkout: Path | None = None) -> Terminal:
+def install(
+    bed: Bed, page: Path, flags: str = "", checkout: Path | None = None, heading: str = "Install"
+) -> Terminal:
     """Run a page's installation, and add a runtime for the model format `echo`.
 
     `checkout` has the chart and the CRDs of another release.
     """
     shell = Terminal(bed)
-    script, _ = terminal.read_commands("Install", page)
+    script, _ = terminal.read_commands(heading, page)
     script = f"cd {checkout or '.'}\n{script}"
     shell.run(re.sub(r"^helm install .*", rf"\g<0> {_FLAGS} {flags}", script, flags=re.MULTILINE))
     knative.wait_for_webhook(bed)

@@ -19,7 +19,7 @@ prediction.
 Example: On Kubeflow, oauth2-proxy guards the gateway, and a plain `curl` to a model gets a 302.
 
 Fix: Send a token that the login service accepts, as `Authorization: Bearer TOKEN`. See
-docs/install/kubeflow.md.
+docs/install/istio-mesh.md.
 """
 
 POLICY_BLOCKS_KNATIVE_PROBES = define(

@@ -1,8 +1,10 @@
-"""Derive the anchors of a page from its headings."""
+"""Derive the anchors of a page from its headings and its HTML."""
 
 import re
 
 
 def list_anchors(page):
-    headings = re.findall(r"^#+ (.*)", page.read_text("utf-8").lower(), re.MULTILINE)
-    return {re.sub(r"[^\w -]", "", text).replace(" ", "-") for text in headings}
+    text = page.read_text("utf-8").lower()
+    headings = re.findall(r"^#+ (.*)", text, re.MULTILINE)
+    derived = {re.sub(r"[^\w -]", "", heading).replace(" ", "-") for heading in headings}
+    return derived | set(re.findall(r'<a id="([\w-]+)">', text))

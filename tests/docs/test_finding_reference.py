@@ -66,15 +66,19 @@ def test_an_example_produces_its_finding(code, tmp_path, monkeypatch):
 
 
 @pytest.mark.parametrize("argument", ["IC3501", "ic3501", "3501", "[IC3501]"])
-def test_the_command_prints_the_text_of_the_reference(argument):
+def test_the_command_prints_the_whole_entry(argument):
     result = run("explain", argument)
     assert (result.code, result.err) == (0, "")
     assert result.out.startswith("IC3501: URL stops answering (warning)\n\nCause\n")
     assert "\n    +  labels: {networking.kserve.io/visibility: cluster-local}\n" in result.out
-    reference = finding_reference.format_reference()
     for part in (TEXTS["IC3501"].cause, TEXTS["IC3501"].fix):
-        assert part in reference
         assert " ".join(part.split()) in " ".join(result.out.split())
+
+
+def test_the_index_has_one_line_and_an_anchor_for_each_code():
+    index = finding_reference.format_index()
+    assert re.findall(r'(?m)^- <a id="(\w+)">', index) == sorted(map(str.lower, TEXTS))
+    assert '- <a id="ic3501"></a>`IC3501` URL stops answering (warning)\n' in index
 
 
 def test_the_command_prints_json():

@@ -165,5 +165,5 @@ def test_every_page_is_in_the_navigation_and_the_contents():
     docs = generator.ROOT / "docs"
     pages = {page.relative_to(docs).as_posix() for page in docs.rglob("*.md")}
     for listing in (generator.ROOT / "mkdocs.yml", docs / "contents.md"):
-        listed = re.findall(r"[\w/-]+\.md", listing.read_text("utf-8"))
+        listed = re.findall(r"(?<![\w./-])\w[\w/-]*\.md", listing.read_text("utf-8"))
         assert {"index.md", "contents.md", *listed} == pages

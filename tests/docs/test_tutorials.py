@@ -7,7 +7,7 @@ import pytest
 from e2e import terminal
 from tests.cli.cli_runner import run
 
-CANARY_PAGE = terminal.ROOT / "docs/getting-started/istio-canary.md"
+CANARY_PAGE = terminal.ROOT / "docs/gateways/istio.md"
 
 
 @pytest.mark.parametrize(("tag", "share"), [((), 10), (("-H", "Knative-Serving-Tag: blue"), 100)])

@@ -1,6 +1,6 @@
 """How to reach each temporary state of the controller, and how to recognize it.
 
-docs/development/temporary-states.md lists the states. A history edits the service during each.
+docs/development/architecture.md lists the states. A history edits the service during each.
 """
 
 import json
@@ -20,7 +20,7 @@ from tests.simulator import installations
 from tests.simulator.manifests import KNATIVE_LABEL, PLAN_WEIGHTS
 from tests.simulator.steps import CALL_TAG, EDITS, REVERT, Step
 
-PAGE = Path(__file__).parents[2] / "docs/development/temporary-states.md"
+PAGE = Path(__file__).parents[2] / "docs/development/architecture.md"
 
 
 class Stored:
@@ -200,8 +200,9 @@ BY_NAME = {
 
 
 def list_documented():
-    """Return the first column of the page's tables, up to the states that are not simulated."""
-    simulated = PAGE.read_text().partition("## States that other tests cover")[0]
+    """Return the first column of the section's tables, up to the states that are not simulated."""
+    section = PAGE.read_text().partition("\n## Temporary states\n")[2]
+    simulated = section.partition("### States that other tests cover")[0]
     return [
         name for name in re.findall(r"^\| (.+?) \|", simulated, re.MULTILINE) if name != "State"
     ]

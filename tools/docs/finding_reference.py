@@ -1,14 +1,11 @@
-"""Format the reference of finding codes: the text of ``ingressctl explain CODE`` for each."""
+"""Format the index of finding codes, which has one line for each."""
 
 from __future__ import annotations
 
 import itertools
-import re
 
-from ingressctl.cli import finding_help
 from ingressctl.core import findings
 from ingressctl.finding_codes.harm import HARMLESS_WARNINGS
-from tools.docs import code_links
 
 SECTIONS = {
     "IC1": "Manifests and configuration",
@@ -28,25 +25,20 @@ SECTIONS = {
 """Headings by prefix. A code belongs to the longest prefix that it has."""
 
 
-_PAGE = re.compile(r"\bdocs/([\w/-]+\.md)")
-"""A page of the manual, as the terminal names it: ``docs/guides/tls.md``."""
-
-
-def format_reference() -> str:
-    """Return the sections of the reference."""
-    texts = finding_help.load_documentation()
+def format_index() -> str:
+    """Return the sections of the index."""
     blocks = []
-    for section, codes in itertools.groupby(sorted(texts), _get_section):
-        blocks.append(f"## {section}")
-        for code in codes:
-            definition = findings.TABLE[code]
-            # The heading is the code alone, so that links survive a change of the title.
-            blocks.append(f"### {code}")
-            harmless = ", harmless" if code in HARMLESS_WARNINGS else ""
-            blocks.append(f"**{_capitalize(definition.title)}** (`{definition.level}`{harmless})")
-            for heading, text in texts[code].sections.items():
-                blocks.append(f"*{heading}:* " + _PAGE.sub(r"[\g<0>](../\1)", text))
-    return code_links.add_links("\n\n".join(blocks) + "\n", code_links.REFERENCE)
+    for section, codes in itertools.groupby(sorted(findings.TABLE), _get_section):
+        blocks += [f"## {section}", "\n".join(map(_format_line, codes))]
+    return "\n\n".join(blocks) + "\n"
+
+
+def _format_line(code: str) -> str:
+    definition = findings.TABLE[code]
+    harmless = ", harmless" if code in HARMLESS_WARNINGS else ""
+    # The anchor is the code alone, so that links survive a change of the title.
+    anchor = f'<a id="{code.lower()}"></a>'
+    return f"- {anchor}`{code}` {_capitalize(definition.title)} ({definition.level}{harmless})"
 
 
 def _get_section(code: str) -> str:

@@ -28,7 +28,8 @@ from ingressctl.plan.manifests import yaml_writer
 from tools.docs import chart_roles, code_links, finding_reference, mode_column, release_table
 
 ROOT = Path(__file__).resolve().parents[2]
-PAGES = sorted([*ROOT.glob("*.md"), *ROOT.glob("docs/**/*.md"), *ROOT.glob("examples/*.md")])
+PAGE_PATTERNS = ("*.md", "docs/**/*.md", "examples/*.md", "benchmarks/*.md", "e2e/**/*.md")
+PAGES = sorted(page for pattern in PAGE_PATTERNS for page in ROOT.glob(pattern))
 CONFIGURATION = ROOT / "docs" / "reference" / "configuration.md"
 BLOCK = re.compile(r"<!-- generated: (?P<name>.+?) -->\n(?P<body>.*?)<!-- end -->", re.DOTALL)
 # A dumb terminal gets no progress line, whose content depends on the time.
@@ -39,7 +40,7 @@ TABLES = {
     "always": doc_tables.format_fixed_differences,
     "annotations": doc_tables.format_annotations,
     "cli": reference.render_markdown,
-    "findings": finding_reference.format_reference,
+    "findings": finding_reference.format_index,
     "kserve-releases": release_table.format_features,
     "providers": lambda: doc_tables.format_providers(plugins.load_providers()),
     "rbac": lambda: doc_tables.format_roles(plugins.load_providers()),

@@ -8,7 +8,7 @@ from e2e import terminal
 from e2e.addons import istio_mesh, kubeflow
 from e2e.bed import bed as beds
 from e2e.mesh import scenarios
-from e2e.mesh.scenarios import KUBEFLOW_PAGE, build_model, deploy, fetch
+from e2e.mesh.scenarios import MESH_PAGE, build_model, deploy, fetch
 
 PARTS = (beds.CONTROLLERS,)
 HOST = "example.com"
@@ -18,8 +18,8 @@ HOST = "example.com"
 def shell(bed, pods):
     kubeflow.install(bed, scenarios.get_token(bed)[1])
     istio_mesh.enable_injection(bed, "team-a")
-    bed.apply(terminal.read_block("Serve a model", "yaml", KUBEFLOW_PAGE))
-    return scenarios.install(bed, KUBEFLOW_PAGE)
+    bed.apply(terminal.read_block("Serve a model on Kubeflow", "yaml", MESH_PAGE))
+    return scenarios.install(bed, MESH_PAGE, heading=scenarios.KUBEFLOW_INSTALL)
 
 
 @pytest.mark.parametrize("mode", ["Knative", "Standard"])

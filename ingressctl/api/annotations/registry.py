@@ -123,7 +123,7 @@ ANNOTATIONS = (
         parse=values.parse_boolean,
         example="true",
         description="Allow routes at gateways that ignore its SecurityPolicy",
-        page="reference/moves.md#securitypolicies",
+        page="guides/move-gateways.md#securitypolicies",
         is_lenient=True,
     ),
     Annotation(

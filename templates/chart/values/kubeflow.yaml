@@ -1,5 +1,5 @@
 # Kubeflow without its KServe and Knative components. Models are served at /serving/NAMESPACE/NAME
-# on Kubeflow's own gateway. See docs/install/kubeflow.md.
+# on Kubeflow's own gateway. See docs/install/istio-mesh.md.
 providers: [istio]
 provider: istio
 

@@ -295,7 +295,7 @@ BENCHMARKS = (
         "preview",
         ("-m", "benchmarks.preview", "1000"),
         (
-            ("readme_to_release", f"the README's preview / {LATEST_VERSION}", "", "<= 1"),
+            ("readme_to_release", f"the preview of a canary / {LATEST_VERSION}", "", "<= 1"),
             ("one", "preview of one new service: CPU", "s", ""),
             ("one_to_release", f"preview of one new service / {LATEST_VERSION}", "", "<= 1.1"),
             ("edit", "preview of one edit among 1,000 services: CPU", "s", ""),

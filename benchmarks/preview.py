@@ -1,6 +1,6 @@
 """``python -m benchmarks.preview [N]``: the CPU time of previewing a small change.
 
-The README's example, one new service, and one edit among N services are compared with the latest
+An example canary, one new service, and one edit among N services are compared with the latest
 release. One edit on a cluster dump is compared with listing that dump's routes. Times include the
 program's startup.
 """
@@ -69,7 +69,7 @@ def write_inputs(folder: Path, count: int) -> dict[str, list[str]]:
 
 
 def measure_readme_ratio(released: Path) -> float:
-    """Run the README's example here and in the release by turns, and compare the fastest runs."""
+    """Run the example here and in the release by turns, and compare the fastest runs."""
     words = README_COMMAND.split()
     runs = {"current": (releases.ROOT, words), "released": (released, words)}
     cpu = commands.measure_fastest(runs, README_PAIRS)

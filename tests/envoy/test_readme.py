@@ -20,7 +20,7 @@ README = (ROOT / "README.md").read_text("utf-8")
 
 def list_offline_commands():
     """Yield each command with its output, or with its comment in a block without output."""
-    text = README.partition("## Use it on your cluster")[0].replace("\\\n", "")
+    text = README.replace("\\\n", "")
     for language, block in re.findall(r"```(sh|console)\n(.*?)```", text, re.DOTALL):
         if language == "sh":
             entries = [line.partition(" # ") for line in block.splitlines()]
@@ -38,10 +38,11 @@ def split_without_latencies(text):
 async def test_the_offline_commands_work_in_order(monkeypatch):
     monkeypatch.chdir(ROOT)
     commands = list(list_offline_commands())
-    assert len(commands) == 7
+    assert len(commands) == 8
     async with contextlib.AsyncExitStack() as stack:
         for command, shown in commands:
-            program, *words = shlex.split(command)
+            invocation, _, wanted = command.partition(" | grep ")
+            program, *words = shlex.split(invocation)
             if words[0] == "render":
                 assert f"kind: {shown}\n" in run(*words).out
                 continue
@@ -53,9 +54,12 @@ async def test_the_offline_commands_work_in_order(monkeypatch):
                 output = await asyncio.to_thread(subprocess.getoutput, typed)
             else:
                 # The test has no terminal, and uses a free port.
-                flags = ("-o", "human") if words[0] == "preview" else ("--gateway", address)
-                done = await asyncio.to_thread(run, *words, *flags, variables={"COLUMNS": "100"})
-                output = done.err + done.out
+                if words[0] == "preview":
+                    words += ("-o", "human")
+                if words[0] == "canary":
+                    words += ("--gateway", address)
+                done = await asyncio.to_thread(run, *words, variables={"COLUMNS": "100"})
+                output = "\n".join(line for line in done.out.splitlines() if wanted in line)
             assert split_without_latencies(output) == split_without_latencies(shown), command
 
 

@@ -12,6 +12,7 @@ from ingressctl.api.knative.ingresses import CLASS_ANNOTATION, expand_class
 from ingressctl.core.settings import Settings
 from ingressctl.proxy.local.request_log import RequestLog
 from tests import tiers
+from tests.access import builders
 from tests.cli.cli_runner import run
 from tests.envoy.local_proxy import running
 from tests.envoy.tag_guide import BLUE, CANARY, FIRST, GUIDE, KNATIVE, SERVING
@@ -48,6 +49,21 @@ async def test_the_guide_reaches_a_standard_mode_canary(tmp_path):
         await up.wait_for_log("200 GET /v1: iris, ignored tag green, rule ")
         file.write_text(FIRST + BLUE.replace("trafficPercent: 0", "trafficPercent: 30"))
         await up.wait_for_log("weights of iris: iris-predictor 70%, iris-blue-predictor 30%")
+
+
+async def test_a_graph_step_gets_the_canarys_share(tmp_path):
+    service = yaml.safe_load(FIRST + BLUE.replace("trafficPercent: 0", "trafficPercent: 50"))
+    graph = builders.graph("g", {}, "Standard", {"serviceName": "iris"})
+    graph["metadata"]["namespace"] = "demo"
+    (file := tmp_path / "iris.yaml").write_text(yaml.safe_dump_all([service, graph]))
+    settings = Settings(provider="envoy", write=frozenset({"routes", "workloads"}), assume="ready")
+    async with running(file, settings=settings) as up, aiohttp.ClientSession() as client:
+        url, seen = f"http://127.0.0.1:{up.port}/", set()
+        for _ in range(40):
+            async with client.post(url, headers={"Host": "g-demo.example.com"}, json={}) as reply:
+                seen.add((await reply.json())["service"])
+        assert seen == {"iris-predictor", "iris-blue-predictor"}
+        assert (await up.get("iris-incluster.demo"))[0] == 404
 
 
 @pytest.mark.parametrize(

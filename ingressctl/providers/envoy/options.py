@@ -29,6 +29,8 @@ class GatewayOptions(Record):
     internal_port: int = 0
     """Port that serves cluster-local hosts. Off by default, because only the operator knows
     whether a second port on the proxies is private."""
+    internal_address: str = ""
+    """The address of that port, if it differs from that of the public one."""
 
     buffer_mib: int = 1
     """The largest request body that is buffered for a retry."""

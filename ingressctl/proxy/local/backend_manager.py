@@ -7,18 +7,22 @@ from collections.abc import Callable, Mapping
 from ingressctl.api.records import Record, replace
 from ingressctl.core.model import Service
 from ingressctl.core.provider import Provider
+from ingressctl.core.routing import alias_service
 from ingressctl.core.settings import Settings
 from ingressctl.plan.explain import graph_resolver
 from ingressctl.plan.explain.graph_resolver import ResolvedGraph
 from ingressctl.plan.manifests.overlay import Overlay
 from ingressctl.plan.routing.proxy_routes import ServedRoutes
 from ingressctl.providers.envoy import snapshot
+from ingressctl.providers.envoy.options import GatewayOptions
 from ingressctl.providers.envoy.upstream.service_discovery import EndpointSliceResolver
-from ingressctl.proxy.local import backends, graph_routers
+from ingressctl.proxy.local import backends, envoy, graph_routers
 from ingressctl.proxy.local.backends import Backend, LocalFacts
 from ingressctl.proxy.local.command_backends import CommandBackends
 from ingressctl.proxy.local.echo_servers import EchoIdentity, EchoServers
 from ingressctl.proxy.local.graph_routers import RouterPool, StepResolver
+
+_LOOPBACK = "127.0.0.1"
 
 
 class LoadedInput(Record):
@@ -46,11 +50,16 @@ class BackendManager:
         self.stubs = EchoServers() if stub else None
         self.routers = RouterPool(warn)
         self._commands = commands
+        self._internal_port = 0
 
     @property
     def resources(self) -> snapshot.Resources:
         """The xDS resources that the backends need besides those of the routes."""
         return self._commands.resources if self._commands else {}
+
+    def add_internal_listener(self, options: GatewayOptions) -> GatewayOptions:
+        """Add the listener through which graphs call aliases. Only this machine can reach it."""
+        return replace(options, internal_port=self._internal_port, internal_address=_LOOPBACK)
 
     def build_facts(self, served: ServedRoutes) -> LocalFacts:
         """Return the addresses of the backends that are currently running."""
@@ -76,7 +85,11 @@ class BackendManager:
         self.routers.allocate(desired)
         if self.stubs is not None:
             await self.stubs.serve(_list_echo_identities(served, desired, facts, domain))
-        resolver = StepResolver(facts.addresses, _build_public_host_lookup(served), port, domain)
+        aliases = _list_aliases(served)
+        if aliases and desired and not self._internal_port:
+            self._internal_port = envoy.claim_port(0, _LOOPBACK)
+        public = _build_public_host_lookup(served)
+        resolver = StepResolver(facts.addresses, public, port, domain, aliases, self._internal_port)
         await self.routers.serve(
             {
                 service: replace(
@@ -111,14 +124,16 @@ def _list_services(
 ) -> list[Service]:
     """Return the Services that routes and graph steps send requests to, unless --backend has them.
 
-    A step's call of a Knative Service goes through Envoy to a revision, so it adds no Service.
+    A step's call of a Knative Service or an alias goes through Envoy, so it adds no Service.
     """
     routes = (route for owned in served.routes.values() for route in owned)
     targets = (upstream.target for upstream in snapshot.list_upstreams(routes, facts))
     routed = [target for target in targets if isinstance(target, Service)]
-    knative = set(map(graph_resolver.strip_revision, routed))
+    via_envoy = {*map(graph_resolver.strip_revision, routed), *_list_aliases(served)}
     called = graph_routers.list_called_services(desired.values(), domain)
-    services = dict.fromkeys((*routed, *(callee for callee, _ in called if callee not in knative)))
+    services = dict.fromkeys(
+        (*routed, *(callee for callee, _ in called if callee not in via_envoy))
+    )
     return [
         service
         for service in services
@@ -134,13 +149,21 @@ def _list_echo_identities(
     A step that calls an InferenceService reachable only through a gateway goes through Envoy, and
     so uses the echo servers behind its routes.
     """
-    public = _build_public_host_lookup(served)
+    public, aliases = _build_public_host_lookup(served), _list_aliases(served)
     routes = (route for owned in served.routes.values() for route in owned)
     identities = set(backends.list_echo_identities(snapshot.list_upstreams(routes, facts), facts))
     for service, port in graph_routers.list_called_services(desired.values(), domain):
-        if facts.needs_echo_server(service, port) and not public(service):
+        if facts.needs_echo_server(service, port) and not (public(service) or service in aliases):
             identities.add(EchoIdentity(service.name, service.namespace, port))
     return identities
+
+
+def _list_aliases(served: ServedRoutes) -> frozenset[Service]:
+    """Return the Services whose calls the internal listener splits between a service's variants."""
+    routes = (route for owned in served.routes.values() for route in owned)
+    return frozenset(
+        Service(*route.ref[2:]) for route in routes if alias_service.is_dedicated(route)
+    )
 
 
 def _build_public_host_lookup(served: ServedRoutes) -> Callable[[Service], str]:

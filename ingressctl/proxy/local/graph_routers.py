@@ -188,20 +188,24 @@ class StepResolver(Record):
     public: Callable[[Service], str]
     envoy_port: int
     cluster_domain: str
+    aliases: frozenset[Service]
+    """The Services that Envoy serves at `internal_port`."""
+    internal_port: int
 
     def rewrite_url(self, url: str) -> str:
         """Return the local URL for an in-cluster URL. Other URLs are unchanged."""
         target = parse_service_url(url, self.cluster_domain)
         if target is None:
             return url
-        addresses, host = self.addresses(*target), self.public(target[0])
-        if not (addresses or host):
+        service, _ = target
+        if service in self.aliases:
+            netloc = f"{service.name}.{service.namespace}.localhost:{self.internal_port}"
+        elif addresses := self.addresses(*target):
+            netloc = urls.join_host_port(*addresses[0])
+        elif host := self.public(service):
+            netloc = f"{host}.localhost:{self.envoy_port}"
+        else:
             return url
-        netloc = (
-            urls.join_host_port(*addresses[0])
-            if addresses
-            else f"{host}.localhost:{self.envoy_port}"
-        )
         parts = urls.parse(url)
         login = f"{parts.userinfo}@" if parts.userinfo else ""
         return urlunsplit(("http", f"{login}{netloc}", parts.path, parts.query, ""))

@@ -178,6 +178,7 @@ class UpRunner:
         assert self._https is not None
         self._previous = served.snapshot
         options = self._https.load_options(served.snapshot, self._port)
+        options = self.backend_manager.add_internal_listener(options)
         options = replace(options, names_upstream=self._gateway is not None)  # not with --dump
         if self.options.logs_requests:
             headers = request_log.list_logged_headers(self._request_log.tags)

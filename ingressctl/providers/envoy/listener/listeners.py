@@ -105,7 +105,9 @@ def build_public_listener(
 def internal(address: str, options: GatewayOptions) -> listener_pb2.Listener:
     """Build the listener that serves cluster-local hosts to in-cluster clients."""
     chain = _build_chain(names.INTERNAL, options)
-    return build_tcp_listener(names.INTERNAL, address, options.internal_port, chain)
+    return build_tcp_listener(
+        names.INTERNAL, options.internal_address or address, options.internal_port, chain
+    )
 
 
 def build_internal_listener(options: GatewayOptions = DEFAULTS) -> listener_pb2.Listener:

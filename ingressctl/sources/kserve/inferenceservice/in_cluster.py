@@ -10,11 +10,16 @@ proxies, the predictor's own Service therefore gets a weighted route too.
 
 from __future__ import annotations
 
+import re
 from collections.abc import Mapping
 
 from ingressctl.api.annotations import keys
-from ingressctl.api.formats.mappings import get_mapping, get_text
-from ingressctl.api.kserve.inferenceservices import KIND, InferenceService
+from ingressctl.api.formats.mappings import get_list, get_mapping, get_text
+from ingressctl.api.kserve.inferenceservices import (
+    KIND,
+    InferenceService,
+    is_openshift_auth_requested,
+)
 from ingressctl.api.refs import Ref, labels_of
 from ingressctl.api.switches import Switch
 from ingressctl.core import control_annotations
@@ -33,6 +38,7 @@ ANNOTATION = keys.SPLIT_IN_CLUSTER
 ANNOTATION_PATH = f"metadata.annotations[{ANNOTATION}]"
 CONSENT = "gateway"
 """The annotation's value with which an owner accepts that calls pass the gateway."""
+_USE_SSL = re.compile(r"--predictor_use_ssl[= ]+(?i:t|y|on|1)")
 
 
 class Split(Value, frozen=True):
@@ -121,7 +127,10 @@ def find_gateway(service: InferenceService, reader: Reader) -> LocalGateway | Ob
 def check_policies(
     service: InferenceService, gateway: LocalGateway, reader: Reader
 ) -> Obstacle | None:
-    """Return the policy that keeps callers from moving to the gateway."""
+    """Return the policy or setting that keeps callers from moving to the gateway."""
+    if _calls_with_tls(service):
+        reason = "the predictor is called over TLS, which the cluster-local gateway would not pass"
+        return Obstacle(reason, "use Knative mode")
     if policy := alias_policies.find_blocking(service, gateway, reader):
         return Obstacle(
             f"{policy} stops calls through the cluster-local gateway",
@@ -200,6 +209,19 @@ def check_mesh(service: InferenceService, reader: Reader) -> Obstacle | None:
             f'annotate the service with {ANNOTATION}: "true" to accept that',
         )
     return None
+
+
+def _calls_with_tls(service: InferenceService) -> bool:
+    """OpenShift AI's authenticating proxy requires it, and a transformer can ask for it."""
+    containers = (service.spec.transformer.containers or ()) if service.spec.transformer else ()
+    words = (
+        word
+        for item in containers
+        for word in (*get_list(item, "command"), *get_list(item, "args"))
+    )
+    return is_openshift_auth_requested(service.raw) or bool(
+        _USE_SSL.search(" ".join(map(str, words)))
+    )
 
 
 def _select_provider(reader: Reader) -> str:

@@ -31,6 +31,8 @@ def describe(caller: Caller, service: InferenceService, reader: Reader) -> tuple
         patch = list(_patch_steps(caller, service, host, reader))
     else:
         words = f"set spec.ref to Service {alias}"
+        if not in_cluster.has_alias(service, reader):  # it would switch to a route that is new
+            words = f"apply the canary at 0% to create the alias, and then {words}"
         target = {"apiVersion": "v1", "kind": "Service", "name": alias}
         patch = [{"op": "add", "path": "/spec/ref", "value": target}]
     ref, text = caller.ref, json.dumps(patch, separators=(",", ":"))
@@ -40,9 +42,12 @@ def describe(caller: Caller, service: InferenceService, reader: Reader) -> tuple
 
 def _patch_component(caller: Caller, service: InferenceService, host: str) -> list[Raw]:
     """KServe adds no flag of its own if an argument starts with it, and the last one counts."""
-    path = f"/spec/{caller.kind}/containers/0/args"
     containers = get_list(get_mapping(service.raw, "spec", caller.kind), "containers")
-    args = [str(arg) for arg in get_list(next(iter(containers), {}), "args")]
+    container = next(iter(containers), {})
+    is_in_command = caller.host and _FLAG not in str(container.get("args"))
+    field = "command" if is_in_command else "args"
+    path = f"/spec/{caller.kind}/containers/0/{field}"
+    args = list(map(str, get_list(container, field)))
     if not args:
         return [{"op": "add", "path": path, "value": [f"{_FLAG}={host}"]}]
     if not caller.host:

@@ -79,7 +79,8 @@ def list_callers(service: InferenceService, name: str, reader: Reader) -> Iterat
 
 def read_predictor_host(container: Raw) -> str:
     """Return the value of a transformer's or explainer's --predictor_host, or ""."""
-    hosts = _PREDICTOR_HOST.findall(" ".join(map(str, container.get("args") or ())))
+    words = (*(container.get("command") or ()), *(container.get("args") or ()))
+    hosts = _PREDICTOR_HOST.findall(" ".join(map(str, words)))
     return str(hosts[-1]) if hosts else ""
 
 

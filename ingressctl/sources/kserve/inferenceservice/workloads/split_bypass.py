@@ -8,16 +8,15 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ingressctl.api.formats.mappings import get_text
 from ingressctl.api.kserve.inferenceservices import InferenceService
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Ref, annotations_of, labels_of
 from ingressctl.api.switches import Switch
-from ingressctl.core.installed import format_suggestion, list_capable
+from ingressctl.core.installed import suggest_providers
 from ingressctl.core.kinds import DEPLOYMENT
 from ingressctl.core.model import MESH, Host, HostGroup, Route
+from ingressctl.core.provider import get_traits
 from ingressctl.core.results.outcome import Finding
-from ingressctl.core.route_format import has_service_reference
 from ingressctl.core.routing import mesh_proxies
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.status import conditions, workload_progress
@@ -31,7 +30,11 @@ from ingressctl.sources.kserve.common import (
 )
 from ingressctl.sources.kserve.inferenceservice import in_cluster, service_ports
 from ingressctl.sources.kserve.inferenceservice.in_cluster import Split
-from ingressctl.sources.kserve.inferenceservice.workloads import caller_edits, callers
+from ingressctl.sources.kserve.inferenceservice.workloads import (
+    caller_edits,
+    callers,
+    used_backends,
+)
 from ingressctl.sources.kserve.inferenceservice.workloads.callers import Caller
 
 TRANSFORMER = "the transformer"
@@ -83,8 +86,7 @@ def find_total_bypass(service: InferenceService, reader: Reader) -> Bypass | Non
         "Standard", configuration.load_ingress(reader), reader
     )
     if _lacks_weights(provider, reader):
-        remedy = f"provider {provider} has no weights; {format_suggestion(list_capable('weights'))}"
-        return Bypass("all callers", remedy)
+        return Bypass("all callers", f"provider {provider} has no weights; {_suggest_providers()}")
     bypasses = list(find_bypasses(service, reader))
     if any(callers.list_callers(service, in_cluster.get_route_name(service), reader)):
         return None
@@ -94,7 +96,7 @@ def find_total_bypass(service: InferenceService, reader: Reader) -> Bypass | Non
     # KServe's address leads to the stable pods, so only the known callers could use the alias.
     if _has_only_kserves_address(service, reader):
         known = {caller.ref for caller in _list_callers(service, reader)}
-        if known and known <= {bypass.ref for bypass in bypasses}:
+        if bypasses and known <= {bypass.ref for bypass in bypasses}:
             return bypasses[0]
     return None
 
@@ -146,28 +148,34 @@ def is_address_split(service: InferenceService, reader: Reader) -> bool:
 
 
 def is_moving(service: InferenceService, reader: Reader) -> bool:
-    """Return whether the controller has yet to move the transformer or the address to the alias."""
+    """Return whether callers that the controller moves to the alias have yet to arrive."""
     if not (reader.snapshot.is_live and "workloads" in reader.settings.write):
         return False
-    alias, component = in_cluster.get_route_name(service), service.entry
-    if component == "predictor":
-        address = get_text(service.status, "address", "url").partition("://")[2]
-        has_alias = in_cluster.select(service, reader).gateway is not None
-        return has_alias and bool(address) and not has_service_reference(address, alias)
-    is_given = any(
-        item.kind == component and item.host for item in callers.list_components(service)
-    )
-    stored = reader.get(Ref(*DEPLOYMENT, service.namespace, service.object_name(component)))
-    if (
-        is_given
-        or not stored
-        or in_cluster.resolve_service_name(service, component, "", reader) == ""
-    ):
+    has_transformer = service.spec.transformer is not None
+    component = "transformer" if has_transformer else ""
+    if not in_cluster.resolve_service_name(service, component, "", reader):
         return False
-    if not has_service_reference(stored.get("spec"), alias):
+    known = [caller for caller in _list_callers(service, reader) if not caller.host]
+    name = service.object_name("transformer") if has_transformer else ""
+    transformer = reader.get(Ref(*DEPLOYMENT, service.namespace, name)) if name and known else None
+    if not (transformer if has_transformer else "address" in service.status):
+        return False
+    if not in_cluster.has_moved(service, reader):
         return True
+    # Only the update that moves a caller counts, and not a later one.
+    if not read_move(service):
+        return False
+    if transformer:
+        return workload_progress.may_serve_earlier_template(transformer)
+    alias = in_cluster.get_route_name(service)
+    graphs = (reader.get(caller.ref) for caller in known if caller.kind == "graph")
+    return any(used_backends.is_router_moving(obj, alias, reader) for obj in graphs if obj)
+
+
+def read_move(service: InferenceService) -> str:
+    """Return the status's message if the controller is moving the callers, otherwise ""."""
     reported = conditions.get_condition(service.status, conditions.CANARY_BYPASSED)
-    return reported.get("reason") == MOVING and workload_progress.may_serve_earlier_template(stored)
+    return str(reported.get("message")) if reported.get("reason") == MOVING else ""
 
 
 def describe_remedy(service: InferenceService, reader: Reader) -> str:
@@ -197,6 +205,11 @@ def describe_mesh(service: InferenceService, reader: Reader) -> str:
 
 def _with_canary(service: InferenceService) -> InferenceService:
     return service.with_raw({**service.raw, "status": {**service.status, "canaryStatuses": []}})
+
+
+def _suggest_providers() -> str:
+    """A provider that splits only public requests would leave the same problem."""
+    return suggest_providers(lambda provider: bool(get_traits(provider).in_cluster_split))
 
 
 def _lacks_weights(name: str, reader: Reader) -> bool:

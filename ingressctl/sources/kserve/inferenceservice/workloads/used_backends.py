@@ -188,19 +188,35 @@ def _list_running_callers(
         yield _RunningCaller(services, is_updating, [ingress], is_declared=is_declared)
 
 
-def _read_router(graph: Raw, scope: ServiceScope, now: datetime) -> _RunningCaller:
-    """Read a graph's resolved steps from its ConfigMap, or from the router's arguments."""
-    owned = scope.reader.owned(owner_of(graph))
+def is_router_moving(graph: Raw, name: str, reader: Reader) -> bool:
+    """Return whether a graph has a router that may not call the named Service yet."""
+    routers, config_maps, hosts = _list_router_parts(graph, reader)
+    is_named = any(host.partition(".")[0] == name for host in hosts)
+    return any(
+        not (is_named and _has_current_graph(router, config_maps))
+        or workload_progress.may_serve_earlier_template(router)
+        for router in routers
+    )
+
+
+def _list_router_parts(graph: Raw, reader: Reader) -> tuple[list[Raw], list[Raw], list[str]]:
+    """Return a graph's routers, its ConfigMaps, and the hosts of the steps that these name."""
+    owned = reader.owned(owner_of(graph))
     routers = _list_workloads(owned)
     config_maps = [obj for obj in owned if kind_of(obj) == CONFIG_MAP]
     texts = [str(obj.get("data")) for obj in config_maps]
     texts += (str(item.get("args")) for router in routers for item in pods.list_containers(router))
+    return routers, config_maps, _URL_HOST.findall(" ".join(texts))
+
+
+def _read_router(graph: Raw, scope: ServiceScope, now: datetime) -> _RunningCaller:
+    routers, config_maps, hosts = _list_router_parts(graph, scope.reader)
     # The ConfigMap is written first, so the routers may not have begun to update yet.
     is_updating = any(
         _is_updating(router, scope.reader, now) or not _has_current_graph(router, config_maps)
         for router in routers
     )
-    services = _parse_services(_URL_HOST.findall(" ".join(texts)), scope)
+    services = _parse_services(hosts, scope)
     return _RunningCaller(services, is_updating, [*routers, *config_maps])
 
 

@@ -164,16 +164,25 @@ def test_transformer_settings_can_bypass_the_split(spec, is_bypassed):
         ("python -m t --predictor_host iris-predictor --workers 2",),
     ],
 )
-def test_the_printed_patch_moves_the_transformer(args):
-    cluster = InCluster("istio", transformer=transformer(*args))
+@pytest.mark.parametrize("field", ["args", "command"])
+def test_the_printed_patch_moves_the_transformer(args, field):
+    spec = transformer()
+    spec["containers"][0][field] = [*args]
+    cluster = InCluster("istio", transformer=spec)
     cluster.restart(write=frozenset({"routes"}))
     patch = shlex.split(dict(cluster.findings["IC3204"].args)["remedy"].split("`")[1])[-1]
     obj = cluster.snapshot.get(cluster.ref)
-    if not args:
-        del obj["spec"]["transformer"]["containers"][0]["args"]
+    if not (container := obj["spec"]["transformer"]["containers"][0])["args"]:
+        del container["args"]
     cluster.add(apply_patch(obj, json.loads(patch)))
     assert "IC3204" not in cluster.findings
     assert cluster.mentions("--workers") or "--workers" not in "".join(args)
+
+
+def test_a_transformer_that_uses_tls_keeps_its_address():
+    cluster = InCluster("istio", transformer=transformer("--predictor_use_ssl", "true"))
+    assert predictor_url(cluster) == DIRECT
+    assert "over TLS" in dict(cluster.findings["IC3204"].args)["remedy"]
 
 
 @pytest.mark.parametrize(

@@ -340,7 +340,7 @@ def ask(tmp_path):
         ("0.20.0", "canary m set blue=50 --dry-run", 2, "sends no traffic to a canary"),
         ("0.20.0", "canary m set blue=0 --dry-run", 0, "blue 0%"),
         ("0.20.0", "canary m abort --dry-run", 0, "blue 0%"),
-        ("0.20.0", "canary m promote --dry-run", 0, "promoted blue"),
+        ("0.20.0", "canary m promote --dry-run", 2, "has not served its share"),
         ("0.19.0", "canary m abort --dry-run", 2, "spec.canary needs KServe 0.20"),
         ("0.20.0", "wait m --for rollout", 3, "a canary gets no traffic"),
         ("0.19.0", "wait m --for rollout", 3, "spec.canary needs KServe 0.20"),

@@ -19,7 +19,9 @@ from ingressctl.sources.kserve.inferenceservice import views
 from ingressctl.sources.kserve.inferenceservice.workloads import split_bypass
 from tests import tiers
 from tests.access import builders
+from tests.cli import cli_runner
 from tests.kingress.builders import build
+from tests.predictions import releases
 from tests.simulator import installations
 from tests.simulator.cluster import Cluster
 from tests.simulator.installations import ROUTER_IMAGE, Installation
@@ -91,6 +93,22 @@ def review(cluster, manifest):
     return decisions.review_object(manifest, cluster.get(manifest), build_reader(cluster)).errors
 
 
+def build_with_canary(desired):
+    return replace(desired, **CANARY).build()[SERVICE]
+
+
+def ask(cluster, folder, *words):
+    """Run a command on a dump of the cluster."""
+    dump = releases.write(folder / "dump.json", list(cluster.api.objects.values()))
+    setup = "beside" if isinstance(cluster, KServeCluster) else "ingressctl"
+    return cli_runner.run(*words, "-n", SERVICE.namespace, "--against", dump, "--setup", setup)
+
+
+def read_configured(cluster, folder):
+    status = json.loads(ask(cluster, folder, "canary", "m", "status", "-ojson").out)
+    return status["variants"][1]["configured"]
+
+
 def run_printed_patch(cluster, text):
     """Apply the kubectl command in a message, and return the patched manifest."""
     command = shlex.split(text.split("`")[1])
@@ -144,7 +162,7 @@ def test_a_new_service_starts_its_transformer_once():
         assert get_generation(cluster, "m-transformer") == 1
 
 
-def test_the_status_claims_no_share_until_the_transformer_has_moved():
+def test_the_status_claims_no_share_until_the_transformer_has_moved(tmp_path):
     with Cluster(installations.ISTIO) as cluster:
         start(cluster, BEHIND_TRANSFORMER)
         cluster.pods.start_seconds["t1"] = 60
@@ -152,7 +170,65 @@ def test_the_status_claims_no_share_until_the_transformer_has_moved():
         cluster.run(40)
         assert read_bypass(cluster)["reason"] == "CallersMoving"
         assert read_status(cluster)["canaryStatuses"][0]["trafficPercent"] == 0
+        assert read_configured(cluster, tmp_path) == 0
         cluster.settle()
+        assert not read_bypass(cluster)
+        assert read_configured(cluster, tmp_path) == 20
+
+
+@pytest.mark.parametrize("caller", ["graph", "status.address"])
+def test_wait_ends_only_when_the_callers_have_moved(caller, tmp_path):
+    desired, host = CALLERS[caller]
+    with Cluster(installations.ISTIO) as cluster:
+        start(cluster, desired)
+        cluster.pods.start_seconds |= {"v2": 0.1, ROUTER_IMAGE: 30}
+        cluster.apply(replace(desired, **CANARY).build()[SERVICE])
+        cluster.run(20 if caller == "graph" else 1)
+        assert read_bypass(cluster)["reason"] == "CallersMoving"
+        assert ask(cluster, tmp_path, "wait", "isvc/m").code == 3
+        cluster.settle()
+        assert ask(cluster, tmp_path, "wait", "isvc/m").code == 0
+        assert measure(cluster, host) == {"v1": 80, "v2": 20}
+
+
+@pytest.mark.parametrize("is_beside", [False, True], ids=["alone", "beside"])
+@pytest.mark.parametrize("transformer", ["", "t1"])
+def test_explain_agrees_with_the_requests_to_a_graph(is_beside, transformer, tmp_path):
+    desired, host = CALLERS["graph"]
+    with KServeCluster("istio") if is_beside else Cluster(installations.ISTIO) as cluster:
+        start(cluster, replace(desired, transformer=transformer, **CANARY))
+        output = ask(cluster, tmp_path, "explain", f"http://{host}/", "-ojson").out
+        (call,) = json.loads(output)["calls"]
+        shares = [round(100 * backend["share"]) for backend in call["attempt"]["backends"]]
+        assert shares == list(measure(cluster, host).values()) == ([100] if is_beside else [80, 20])
+
+
+def test_promote_refuses_a_canary_that_could_not_have_served(tmp_path):
+    with KServeCluster("istio") as cluster:
+        start(cluster, replace(BEHIND_TRANSFORMER, **CANARY))
+        objects = [*PREREQUISITES, build_with_canary(BEHIND_TRANSFORMER)]
+        manifest = releases.write(tmp_path / "m.json", objects)
+        result = ask(cluster, tmp_path, "canary", "m", "promote", "-f", manifest)
+        assert result.code == 2
+        assert "canary blue has not served its share" in result.err
+        offline = ("-f", manifest, "--setup", "beside", "--provider", "istio", "--dry-run")
+        result = cli_runner.run("canary", "m", "promote", "-n", SERVICE.namespace, *offline)
+        assert result.code == 0
+        assert "warning: canary blue has not served its share" in result.err
+
+
+def test_beside_kserve_a_private_services_clients_must_be_told_the_alias():
+    desired, _ = CALLERS["private service"]
+    with KServeCluster("istio") as cluster:
+        start(cluster, desired)
+        edited = build_with_canary(desired)
+        (refusal,) = review(cluster, edited)
+        assert f"call http://{ALIAS_HOST}" in dict(refusal.args)["remedy"]
+        edited["metadata"]["annotations"][SPLIT_IN_CLUSTER] = "true"
+        assert not review(cluster, edited)
+        cluster.apply(edited)
+        cluster.settle()
+        assert measure(cluster, ALIAS_HOST) == {"v1": 80, "v2": 20}
         assert not read_bypass(cluster)
 
 

@@ -33,12 +33,13 @@ def prepare(target: Target, request: Request, printer: Printer, *, on_cluster: b
     if request.action == "promote":  # malformed predictors cannot be merged
         _raise_if_any(validation.predict(target.obj, target).rejections, target, "is invalid")
     edit = compute(target.obj, target, request)
+    doubts = _check_objection(edit, target)
     after = validation.predict(edit.obj, target)
     if request.action != "abort":  # an unrelated mistake must not block a rollback
         problems = after.rejections or after.failures or _check_canaries(target, edit, after)
         _raise_if_any(problems, target, "was not changed")
 
-    warnings = [*edit.warnings, *_iter_predicted_warnings(target, request, edit, after)]
+    warnings = [*doubts, *edit.warnings, *_iter_predicted_warnings(target, request, edit, after)]
     if on_cluster:
         is_kept = request.action == "abort" and _survives_sync(target, edit)
         warnings += deployers.list_warnings(target.obj, edit.obj, is_kept_abort=is_kept)
@@ -48,6 +49,16 @@ def prepare(target: Target, request: Request, printer: Printer, *, on_cluster: b
     if request.action == "promote":
         return edit
     return _summarize_rollout(edit, after)
+
+
+def _check_objection(edit: Edit, target: Target) -> tuple[str, ...]:
+    """Raise CommandError for a cluster's service. Files may lack the set-up, and get a warning."""
+    if edit.objection is None:
+        return ()
+    inputs = (item for item in target.context.overlay.inputs if item.ref == target.ref)
+    if uid_of(target.obj) or any(item.before and overlay.is_live(item.before) for item in inputs):
+        raise CommandError.of(f"{target.ref}: {edit.objection}", edit.objection.remedy)
+    return (str(edit.objection),)
 
 
 def _survives_sync(target: Target, edit: Edit) -> bool:

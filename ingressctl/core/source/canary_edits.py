@@ -43,6 +43,8 @@ class Edit(Record):
     obj: Raw
     summary: str
     warnings: tuple[str, ...] = ()
+    objection: CanaryError | None = None
+    """Why a promoted canary only seems to be proven: it could not have served its share."""
     drains_canary: bool = False
     """Whether a promotion has set the canary to 0%, and no plan or other tool overrides that."""
     returns_to: tuple[str, ...] = ()

@@ -19,6 +19,7 @@ from ingressctl.plan.describe.owner_chain import OwnerNode
 from ingressctl.plan.describe.traffic_splits import Share
 from ingressctl.reconcile.pipeline import ReconcileResult
 from ingressctl.sources import registry
+from ingressctl.sources.kserve.inferenceservice.workloads import split_bypass
 
 _UNSEEN = "waiting for the controller to see the latest edit"
 
@@ -90,6 +91,9 @@ def list_pending(
     if len(shares) > 1 and not control_annotations.is_external(obj) and is_routed(shares, result):
         yield from _compare_shares(shares)
     yield from (f"the new {name} does not serve yet" for name in _list_late_followers(obj))
+    bypassed = ready_state.get_condition(obj, conditions.CANARY_BYPASSED)
+    if bypassed.reason == split_bypass.MOVING:
+        yield bypassed.message
     idle = {share.backend for share in shares if share.desired == 0}
     desired = {child.ref: child.body for child in result.outcome.children} if result else {}
     for child in node.children:

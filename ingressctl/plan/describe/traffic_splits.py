@@ -133,7 +133,9 @@ def explain_bypasses(obj: Raw, reader: Reader) -> Iterator[str]:
     if ref_of(obj).group_kind == INFERENCE_SERVICE:
         with suppress(ConfigError, FieldTypeError):  # each has its own finding
             service = views.read(obj, reader)
-            if causes := bypassed_canaries.list_causes(service, reader):
+            if move := split_bypass.read_move(service):
+                yield move
+            elif causes := bypassed_canaries.list_causes(service, reader):
                 yield from causes.values()
                 bypasses = split_bypass.find_bypasses(service, reader)
                 yield from (bypass.command for bypass in bypasses if bypass.command)
@@ -220,6 +222,8 @@ def _list_standard_shares(
 
 def _is_never_split(service: InferenceService, reader: Reader) -> bool:
     """Return whether every known caller goes to the stable predictor, whatever the routes say."""
+    if service.entry != "predictor" and split_bypass.read_move(service):
+        return True
     try:
         return split_bypass.find_total_bypass(service, reader) is not None
     except ConfigError:  # has its own finding

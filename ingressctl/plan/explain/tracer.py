@@ -32,6 +32,7 @@ from ingressctl.plan.explain import (
     hop_timeouts,
     no_route_hints,
     pool_members,
+    step_calls,
     uncertainty,
 )
 from ingressctl.plan.explain.checks import backend_checks, path_checks, unreachable_backends
@@ -132,13 +133,15 @@ class Tracer:
         return replace(answer, findings=tuple(trace.findings))
 
     def trace_calls(self, explanation: Explanation) -> tuple[CallTrace, ...]:
-        """Trace the call of each transformer or explainer that a request reaches."""
+        """Trace the call of each transformer, explainer or router that a request reaches."""
         paths: dict[component_calls.Call, str] = {}
         for leaf in explanation.leaves:
             is_reached = leaf.share and not leaf.status
             call = leaf.service and component_calls.find(leaf.service, self.tables.reader)
             if is_reached and call:
                 paths.setdefault(call, leaf.hops[-1].path)
+            elif is_reached and leaf.service:
+                paths.update(step_calls.list_calls(leaf.service, self.tables.reader))
         return tuple(CallTrace(call, self._trace_call(call, path)) for call, path in paths.items())
 
     def _trace_call(self, call: component_calls.Call, path: str) -> Attempt | None:

@@ -3,14 +3,14 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Mapping
-from contextlib import suppress
 
 from ingressctl.api.formats.mappings import omit_keys
 from ingressctl.api.kserve import rollouts
 from ingressctl.api.kserve.configmaps import ConfigError
 from ingressctl.api.kserve.inferenceservices import FRAMEWORKS, InferenceService
+from ingressctl.api.kserve.releases import Feature
 from ingressctl.api.records import replace
-from ingressctl.api.refs import Raw, uid_of
+from ingressctl.api.refs import Raw
 from ingressctl.api.switches import Switch
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source import canary_weights
@@ -18,6 +18,7 @@ from ingressctl.core.source.canary_edits import CanaryError, Edit, Request, form
 from ingressctl.core.status import stored_routes
 from ingressctl.finding_codes import codes
 from ingressctl.sources.kserve.canary_edits import overrides
+from ingressctl.sources.kserve.common import release_gaps
 from ingressctl.sources.kserve.inferenceservice.podspec import predictor_pod
 from ingressctl.sources.kserve.inferenceservice.workloads import split_bypass
 from ingressctl.sources.kserve.pods import strategic_merge
@@ -30,14 +31,8 @@ def apply(obj: Raw, service: InferenceService, request: Request, reader: Reader)
     current = {item.predictor.name or "": item.trafficPercent for item in service.canaries}
     if request.action == "promote":
         name = canary_weights.resolve_name("".join(request.words), current)
-        _require_served(service, name, request, reader)
-        if request.stage != "remove":
-            return _prepare_promotion(obj, service, name, request)
-        edit = _promote(obj, service, name)
-        if _may_have_traffic(service, name, reader):
-            is_copied = edit.obj["spec"]["predictor"] == obj["spec"].get("predictor")
-            return _check_handover(edit, name, reader, is_copied=is_copied)
-        return edit
+        edit = _plan_promotion(obj, service, name, request, reader)
+        return replace(edit, objection=_check_served(service, name, request, reader))
     if request.action == "abort":
         names = [canary_weights.resolve_name(word, current) for word in request.words] or list(
             current
@@ -56,20 +51,39 @@ def apply(obj: Raw, service: InferenceService, request: Request, reader: Reader)
     return _set_weights(obj, current, changed)
 
 
-def _require_served(service: InferenceService, name: str, request: Request, reader: Reader) -> None:
-    """Refuse to promote a canary whose share no caller sends, since it only seems to be proven."""
-    has_share = any(item.trafficPercent for item in service.canaries if item.predictor.name == name)
-    # Files rarely show the gateways, and `canary status` lists what is known of them.
-    if not (has_share and uid_of(service.raw)):
-        return
-    with suppress(ConfigError):  # the edit's validation reports it
-        if bypass := split_bypass.find_total_bypass(service, reader):
-            raise CanaryError(
-                f"canary {name} has not served its share, because requests from {bypass.caller} "
-                "are not split",
-                f"to promote it untested, first run `{request.command} {name}=0`; to test it, "
-                f"{bypass.help}",
-            )
+def _plan_promotion(
+    obj: Raw, service: InferenceService, name: str, request: Request, reader: Reader
+) -> Edit:
+    if request.stage != "remove":
+        return _prepare_promotion(obj, service, name, request)
+    edit = _promote(obj, service, name)
+    if _may_have_traffic(service, name, reader):
+        is_copied = edit.obj["spec"]["predictor"] == obj["spec"].get("predictor")
+        return _check_handover(edit, name, reader, is_copied=is_copied)
+    return edit
+
+
+def _check_served(
+    service: InferenceService, name: str, request: Request, reader: Reader
+) -> CanaryError | None:
+    """Object to a canary whose share no caller sends. One at 0% does not seem to have served."""
+    if not any(item.trafficPercent for item in service.canaries if item.predictor.name == name):
+        return None
+    if not reader.settings.controller.has(Feature.CANARY_WEIGHTS):
+        release = release_gaps.name_releases(Feature.CANARY_WEIGHTS, reader)["release"]
+        cause, remedy = f"{release} sends it no traffic", release_gaps.CANARY_REMEDY
+    else:
+        try:
+            bypass = split_bypass.find_total_bypass(service, reader)
+        except ConfigError:  # the edit's validation reports it
+            return None
+        if bypass is None:
+            return None
+        cause, remedy = f"requests from {bypass.caller} are not split", bypass.help
+    return CanaryError(
+        f"canary {name} has not served its share, because {cause}",
+        f"to promote it untested, first run `{request.command} {name}=0`; to test it, {remedy}",
+    )
 
 
 def _get_name(canary: Raw) -> str:

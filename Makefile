@@ -114,7 +114,8 @@ soak-crashes: $(STAMP)
 
 # The parts run one at a time, because most of them send load.
 RELEASE_GROUPS = test-slow e2e-kserve e2e-kserve-history e2e-kserve-kourier e2e-kserve-rollouts \
-    e2e-kserve-upgrade e2e-node e2e-node-production e2e-node-restore e2e-node-upgrade e2e-upgrade \
+    e2e-kserve-callers e2e-kserve-upgrade e2e-callers \
+    e2e-node e2e-node-production e2e-node-restore e2e-node-upgrade e2e-upgrade \
     e2e-chart e2e-controller e2e-pins e2e-mesh e2e-history e2e-conformance
 RELEASE_SAMPLES = release-pairs release-histories release-fuzz release-chaos
 PARTS = $(RELEASE_GROUPS) $(RELEASE_SAMPLES)

@@ -94,6 +94,7 @@ jobs:
           - e2e-knative
           - e2e-llama
           - e2e-load
+          - e2e-callers
           - e2e-mesh
           - e2e-moves
           - e2e-moves-istio
@@ -131,7 +132,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        group: [e2e-kserve, e2e-kserve-history, e2e-kserve-kourier, e2e-kserve-rollouts, e2e-kserve-upgrade]
+        group: [e2e-kserve, e2e-kserve-callers, e2e-kserve-history, e2e-kserve-kourier, e2e-kserve-rollouts, e2e-kserve-upgrade]
     container:
       image: python:3.11-bookworm
       options: --privileged --init

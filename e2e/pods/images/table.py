@@ -95,6 +95,7 @@ _BUILT_IN: tuple[tuple[str, Callable[[], Program]], ...] = (
     ("proxyv2", lambda: _build_istio_program(programs.ISTIO_AGENT, *_AS_PROXY_GROUP)),
     ("ingressctl", _build_ingressctl_program),
     ("echo", lambda: _build_module_program("e2e.pods.images.echo")),
+    ("relay", lambda: _build_module_program("e2e.pods.images.relay")),
     ("istio-counters", lambda: _build_module_program("e2e.pods.images.istio_counters")),
     ("stub", lambda: _build_module_program("e2e.pods.images.stub")),
     ("kserve", _build_kserve_program),

@@ -1,7 +1,5 @@
 """One cluster for all modules. Each module installs a release, and removes it afterwards."""
 
-import json
-
 import pytest
 
 from e2e import gateway_config
@@ -11,27 +9,9 @@ from e2e.bed.bed import Bed
 from e2e.conftest import LOGS
 from e2e.history import kserve_cluster
 from e2e.pods.runtime import PodRuntime
+from e2e.standalone import install as install_standalone
 from e2e.terminal import Terminal
 
-STANDALONE = {
-    "providers": ["istio", "ingress", "gateway_api"],
-    "provider": "",
-    "replicas": 1,
-    "configNamespace": "kserve",
-    "gatewayResource": {"create": False},
-    "tls": {"enabled": False},
-    "knative": {"enabled": True},
-    "configuration": {
-        "deploymentMode": "Knative",
-        "ingress": {
-            "ingressGateway": gateway_config.PUBLIC,
-            "localGateway": gateway_config.LOCAL,
-            "localGatewayService": gateway_config.LOCAL_SERVICE,
-            "kserveIngressGateway": kserve_cluster.GATEWAY,
-            "ingressClassName": gateway_config.CLASS,
-        },
-    },
-}
 INGRESS_CLASS = f"""
 apiVersion: networking.k8s.io/v1
 kind: IngressClass
@@ -67,11 +47,7 @@ def shell(bed, pods):
 @pytest.fixture(scope="module")
 def standalone(bed, shell):
     """Install a release that takes KServe's place, and selects providers as KServe does."""
-    (shell.folder / "values.json").write_text(json.dumps(STANDALONE))
-    shell.run(
-        "helm install ingressctl templates/chart -n ingressctl --wait"
-        " -f templates/chart/values/istio.yaml -f values.json"
-    )
+    install_standalone(shell)
     yield
     chart.check_controllers(bed)
     shell.run("""

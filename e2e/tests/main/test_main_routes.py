@@ -5,7 +5,7 @@ from collections import Counter
 
 import pytest
 
-from e2e import gateway_config, stub
+from e2e import callers, gateway_config, stub
 from e2e.addons.manifests import LOAD_BALANCER
 from e2e.knative import client
 from e2e.knative.client import NAMESPACE, get_local_host
@@ -155,3 +155,14 @@ def test_http_routes_split_by_weight_and_route_by_tag(bed, shell):
     assert {fetch_version(get_host("split"), **tag) for _ in range(20)} == {"two"}
     wait_for_version(get_host("blue-split-predictor"), "two")
     assert preview(shell, service)[0] == 0
+
+
+async def test_a_canary_behind_a_transformer_gets_its_share(bed, pods, shell):
+    shell.run(
+        "helm upgrade ingressctl templates/chart -n ingressctl --wait --reuse-values"
+        " --set configuration.ingress.enableGatewayApi=true"
+    )
+    team = callers.Callers(bed, pods, shell, "transformed", ("front",))
+    async with team.serve():
+        await team.add_canaries(PERCENT)
+        await team.check_share(PERCENT)

@@ -1,0 +1,260 @@
+"""Take Standard-mode canaries through their life while every kind of caller sends requests.
+
+The service `front` has a transformer. The service `m` is private, and is called by a graph, by a
+DomainMapping, and by a pod that uses its address with REST and gRPC. No pod has a sidecar.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import contextlib
+import json
+import re
+import sys
+from collections import Counter
+from collections.abc import AsyncIterator, Mapping
+from typing import Any
+
+from e2e import stub
+from e2e.addons import manifests
+from e2e.addons.manifests import LOAD_BALANCER, Object
+from e2e.bed.bed import Bed
+from e2e.knative import client
+from e2e.load.traffic import ANY_HOST, PATH, Traffic
+from e2e.mesh import scenarios
+from e2e.pods import objects
+from e2e.pods.runtime import PodRuntime
+from e2e.terminal import Terminal
+
+RATE, SAMPLE = 10, 200
+TOLERANCE = 16
+"""Percentage points by which a sample may differ from its split: five standard deviations."""
+
+_VISIBILITY = "networking.kserve.io/visibility"
+_TAG = {"Knative-Serving-Tag": "blue"}
+_ADDRESSABLE = """
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata: {name: read-inferenceservices}
+rules: [{apiGroups: [serving.kserve.io], resources: [inferenceservices], verbs: [get, list, watch]}]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata: {name: read-inferenceservices}
+roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: read-inferenceservices}
+subjects: [{kind: ServiceAccount, name: controller, namespace: knative-serving}]
+"""
+"""Lets Knative resolve a DomainMapping's InferenceService."""
+_CALL = """
+import concurrent.futures, json, sys, urllib.request, grpc
+url, path, count, headers = sys.argv[1], sys.argv[2], int(sys.argv[3]), json.loads(sys.argv[4])
+def rest():
+    return json.load(urllib.request.urlopen(urllib.request.Request(url + path, b"{}", headers)))
+channel = grpc.insecure_channel(url.removeprefix("http://") + ":80")
+infer = channel.unary_unary("/inference.GRPCInferenceService/ModelInfer")
+def rpc():
+    _, call = infer.with_call(b"", 30, [(name.lower(), text) for name, text in headers.items()])
+    return json.loads(dict(call.initial_metadata())["x-stub"])
+with concurrent.futures.ThreadPoolExecutor(8) as pool:
+    sent = [[pool.submit(send) for _ in range(count)] for send in (rest, rpc)]
+print(json.dumps([[call.result()["version"] for call in calls] for calls in sent]))
+"""
+
+
+class Callers:
+    """The services of one namespace, and their callers. `names` selects the services."""
+
+    def __init__(
+        self,
+        bed: Bed,
+        pods: PodRuntime,
+        shell: Terminal,
+        namespace: str,
+        names: tuple[str, ...] = ("front", "m"),
+    ) -> None:
+        self._bed, self._pods, self._shell = bed, pods, shell
+        self._namespace, self._names = namespace, names
+        self._domain = f"{namespace}.example.org"
+        self._traffic: dict[str, Traffic] = {}
+
+    @contextlib.asynccontextmanager
+    async def serve(self) -> AsyncIterator[None]:
+        """Deploy the stable versions, and send requests to each public host. None may fail."""
+        await asyncio.to_thread(self._deploy)
+        for host in self._list_hosts():
+            await _wait_for_answer(host)
+        for host in self._list_hosts():
+            traffic = Traffic(LOAD_BALANCER, host, ("v1", "v2"), rate=RATE, backend_host=ANY_HOST)
+            self._traffic[host] = traffic
+            await traffic.start()
+        try:
+            yield
+        finally:
+            for host, traffic in self._traffic.items():
+                await traffic.stop()
+                print(f"{host}: {traffic.sent} requests, {len(traffic.failures)} failed")
+            print(self._bed.kubectl("get", "isvc", "-n", self._namespace, "-o=yaml"))
+            self._bed.kubectl("delete", "namespace", self._namespace, "--wait=false")
+        assert [item for traffic in self._traffic.values() for item in traffic.failures][:10] == []
+
+    async def run(self, command: str) -> str:
+        """Run a command for each service, which it names as $name."""
+        script = f"for name in {' '.join(self._names)}; do {command} -n {self._namespace}; done"
+        return await asyncio.to_thread(self._shell.run, script)
+
+    async def add_canaries(self, percent: int) -> None:
+        """Add a canary with the version v2 to each service."""
+        canary = {"trafficPercent": percent, "predictor": {"name": "blue", **_build_model("v2")}}
+        patch = json.dumps({"spec": {"canary": [canary]}})
+        await self.run(f"kubectl patch isvc $name --type=merge -p '{patch}'")
+        await self.wait()
+
+    async def move_callers(self) -> int:
+        """Run the commands that `check` prints, as it prints them, and return their number."""
+        findings = await asyncio.to_thread(self._shell.check, "-n", self._namespace)
+        text = "\n".join(str(finding.get("help")) for finding in findings)
+        commands = re.findall(r"`(kubectl patch .*)`", text)
+        await asyncio.to_thread(self._shell.run, "\n".join(commands))
+        await self.wait()
+        return len(commands)
+
+    async def wait(self) -> None:
+        """Wait until the split is served, and every caller has moved and replaced its pods."""
+        await self.run("ingressctl wait isvc/$name --timeout 4m")
+        await asyncio.to_thread(client.wait_until, "the callers' move", self._have_moved)
+
+    async def check_share(self, percent: int) -> None:
+        """Compare the canary's share of each caller's next requests with its weight."""
+        samples = {host: traffic.list_next(SAMPLE) for host, traffic in self._traffic.items()}
+        counts = await self._call_address(SAMPLE, {}) if "m" in self._names else {}
+        async with asyncio.timeout(client.SECONDS):
+            for host, numbers in samples.items():
+                while not self._traffic[host].have_ended(numbers):
+                    await asyncio.sleep(0.2)
+                counts[host] = self._traffic[host].count_versions(numbers)
+        shares = {name: 100 * count["v2"] / SAMPLE for name, count in counts.items()}
+        print(f"at {percent}%: {shares}")
+        tolerance = TOLERANCE if 0 < percent < 100 else 0
+        assert all(abs(share - percent) <= tolerance for share in shares.values()), shares
+
+    async def check_tag_and_privacy(self) -> None:
+        """The tag header reaches the canary at the alias, which no public gateway serves."""
+        for count in (await self._call_address(20, _TAG)).values():
+            assert count == {"v2": 20}
+        for name in self._names:
+            for suffix in ("", ".svc.cluster.local"):
+                host = f"{name}-incluster.{self._namespace}{suffix}"
+                assert await asyncio.to_thread(stub.fetch_status, LOAD_BALANCER, host) == 404
+
+    def list_caller_pods(self) -> list[str]:
+        """Return the pods of the transformer and the router that are not terminating."""
+        names = (pod["metadata"] for pod in self._get("pods")["items"])
+        running = (meta["name"] for meta in names if "deletionTimestamp" not in meta)
+        return sorted(name for name in running if name.startswith(("front-transformer", "g-")))
+
+    def _get(self, *words: str) -> Any:
+        return json.loads(self._bed.kubectl("get", *words, "-n", self._namespace, "-o=json"))
+
+    def _list_hosts(self) -> list[str]:
+        by_service = {
+            "front": [f"front-{self._namespace}.example.com"],
+            "m": [f"g-{self._namespace}.example.com", self._domain],
+        }
+        return [host for name in self._names for host in by_service[name]]
+
+    def _have_moved(self) -> bool:
+        is_terminating = "deletionTimestamp" in json.dumps(self._get("pods"))
+        is_replaced = not is_terminating and len(self.list_caller_pods()) == len(self._names)
+        return is_replaced and "CallersMoving" not in json.dumps(self._get("isvc"))
+
+    async def _call_address(
+        self, count: int, headers: Mapping[str, str]
+    ) -> dict[str, Counter[str]]:
+        """Beside KServe, ingressctl publishes its address in an annotation."""
+        status = self._get("isvc", "m")["status"]
+        own = json.loads(status.get("annotations", {}).get("ingressctl.dev/route-status", "null"))
+        arguments = ((own or status)["address"]["url"], PATH, str(count), json.dumps(headers))
+        command = (self._namespace, "client", sys.executable, "-I", "-c", _CALL, *arguments)
+        rest, rpc = json.loads(await asyncio.to_thread(self._pods.execute, *command))
+        return {"REST": Counter(rest), "gRPC": Counter(rpc)}
+
+    def _deploy(self) -> None:
+        manifests.apply(self._bed, [objects.build_namespace(self._namespace)])
+        self._bed.apply(scenarios.RUNTIME)
+        self._bed.apply(_ADDRESSABLE)
+        manifests.apply(self._bed, [self._build_service(name) for name in self._names])
+        wait = ("wait", "--all", "--for=condition=Ready", "--timeout=4m", "-n", self._namespace)
+        self._bed.kubectl(*wait, "isvc")
+        if "m" in self._names:
+            manifests.apply(self._bed, self._build_callers())
+            self._bed.kubectl(*wait, "inferencegraphs,domainmappings")
+            self._bed.kubectl(*wait, "pods")
+
+    def _frame(self, version: str, kind: str, name: str, spec: Object, **metadata: Any) -> Object:
+        metadata = {"name": name, "namespace": self._namespace, **metadata}
+        return {"apiVersion": version, "kind": kind, "metadata": metadata, "spec": spec}
+
+    def _build_service(self, name: str) -> Object:
+        annotations = {
+            "serving.kserve.io/deploymentMode": "Standard",
+            "serving.kserve.io/enable-tag-routing": "true",
+        }
+        spec: Object = {"predictor": _build_model("v1")}
+        if name == "front":
+            spec["transformer"] = {"containers": [{"name": "kserve-container", "image": "relay"}]}
+        labels = {_VISIBILITY: "cluster-local"} if name == "m" else {}
+        kind = ("serving.kserve.io/v1beta1", "InferenceService")
+        return self._frame(*kind, name, spec, annotations=annotations, labels=labels)
+
+    def _build_callers(self) -> list[Object]:
+        nodes = {"root": {"routerType": "Sequence", "steps": [{"serviceName": "m"}]}}
+        graph = self._frame(
+            *("serving.kserve.io/v1alpha1", "InferenceGraph", "g", {"nodes": nodes}),
+            annotations={"serving.kserve.io/deploymentMode": "Standard"},
+            labels={_VISIBILITY: "exposed"},
+        )
+        claim = {
+            "apiVersion": "networking.internal.knative.dev/v1alpha1",
+            "kind": "ClusterDomainClaim",
+            "metadata": {"name": self._domain},
+            "spec": {"namespace": self._namespace},
+        }
+        ref = {"apiVersion": "serving.kserve.io/v1beta1", "kind": "InferenceService", "name": "m"}
+        kind = ("serving.knative.dev/v1beta1", "DomainMapping")
+        sleeper = {"name": "shell", "image": "shell", "args": ["-c", "exec sleep infinity"]}
+        pod = {"containers": [sleeper], "terminationGracePeriodSeconds": 0}
+        mapping = self._frame(*kind, self._domain, {"ref": ref})
+        return [graph, claim, mapping, self._frame("v1", "Pod", "client", pod)]
+
+
+async def _wait_for_answer(host: str) -> None:
+    traffic = Traffic(LOAD_BALANCER, host, ("v1",), rate=2, backend_host=ANY_HOST)
+    await traffic.start()
+    try:
+        await asyncio.to_thread(client.wait_until, host, lambda: traffic.answered)
+    finally:
+        await traffic.stop()
+        assert traffic.answered, traffic.failures[-1:]
+
+
+def _build_model(version: str) -> Object:
+    env = [{"name": "DRAIN", "value": "10"}, {"name": "GRPC_PORT", "value": "9000"}]
+    ports = [
+        {"name": name, "containerPort": port, "protocol": "TCP"}
+        for name, port in (("http", 8080), ("grpc", 9000))
+    ]
+    return {"model": scenarios.build_model(version, env=env, ports=ports)}
+
+
+async def raise_and_promote(callers: Callers) -> None:
+    """Take canaries at 30% to the end of their life. No step replaces a caller again."""
+    await callers.check_share(30)
+    await callers.check_tag_and_privacy()
+    pods = callers.list_caller_pods()
+    await callers.run("ingressctl canary $name set 80")
+    await callers.wait()
+    await callers.check_share(80)
+    await callers.run("ingressctl canary $name promote")
+    await callers.wait()
+    await callers.check_share(100)
+    assert callers.list_caller_pods() == pods

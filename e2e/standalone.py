@@ -1,0 +1,38 @@
+"""A release that takes KServe's place beside Knative, and selects providers as KServe does."""
+
+from __future__ import annotations
+
+import json
+
+from e2e import gateway_config
+from e2e.history import kserve_cluster
+from e2e.terminal import Terminal
+
+_VALUES = {
+    "providers": ["istio", "ingress", "gateway_api"],
+    "provider": "",
+    "replicas": 1,
+    "configNamespace": "kserve",
+    "gatewayResource": {"create": False},
+    "tls": {"enabled": False},
+    "knative": {"enabled": True},
+    "configuration": {
+        "deploymentMode": "Knative",
+        "ingress": {
+            "ingressGateway": gateway_config.PUBLIC,
+            "localGateway": gateway_config.LOCAL,
+            "localGatewayService": gateway_config.LOCAL_SERVICE,
+            "kserveIngressGateway": kserve_cluster.GATEWAY,
+            "ingressClassName": gateway_config.CLASS,
+        },
+    },
+}
+
+
+def install(shell: Terminal) -> None:
+    """Install the release into a cluster from `kserve_cluster.install_knative_on_istio`."""
+    (shell.folder / "values.json").write_text(json.dumps(_VALUES))
+    shell.run(
+        "helm install ingressctl templates/chart -n ingressctl --wait"
+        " -f templates/chart/values/istio.yaml -f values.json"
+    )

@@ -1,0 +1,1 @@
+"""Each kind of caller gets a Standard-mode canary's share."""

@@ -43,7 +43,7 @@ def describe(caller: Caller, service: InferenceService, reader: Reader) -> tuple
 def _patch_component(caller: Caller, service: InferenceService, host: str) -> list[Raw]:
     """KServe adds no flag of its own if an argument starts with it, and the last one counts."""
     containers = get_list(get_mapping(service.raw, "spec", caller.kind), "containers")
-    container = next(iter(containers), {})
+    container: Raw = next(iter(containers), {})
     is_in_command = caller.host and _FLAG not in str(container.get("args"))
     field = "command" if is_in_command else "args"
     path = f"/spec/{caller.kind}/containers/0/{field}"

@@ -26,7 +26,7 @@ from e2e.pods import objects
 from e2e.pods.runtime import PodRuntime
 from e2e.terminal import Terminal
 
-RATE, SAMPLE = 10, 200
+RATE, SAMPLE = 20, 200
 TOLERANCE = 16
 """Percentage points by which a sample may differ from its split: five standard deviations."""
 
@@ -89,11 +89,13 @@ class Callers:
             await traffic.start()
         try:
             yield
+        except Exception:
+            print(self._bed.kubectl("get", "isvc", "-n", self._namespace, "-o=yaml"))
+            raise
         finally:
             for host, traffic in self._traffic.items():
                 await traffic.stop()
                 print(f"{host}: {traffic.sent} requests, {len(traffic.failures)} failed")
-            print(self._bed.kubectl("get", "isvc", "-n", self._namespace, "-o=yaml"))
             self._bed.kubectl("delete", "namespace", self._namespace, "--wait=false")
         assert [item for traffic in self._traffic.values() for item in traffic.failures][:10] == []
 
@@ -102,11 +104,16 @@ class Callers:
         script = f"for name in {' '.join(self._names)}; do {command} -n {self._namespace}; done"
         return await asyncio.to_thread(self._shell.run, script)
 
-    async def add_canaries(self, percent: int) -> None:
-        """Add a canary with the version v2 to each service."""
-        canary = {"trafficPercent": percent, "predictor": {"name": "blue", **_build_model("v2")}}
+    async def add_canaries(self, percent: int, version: str = "v2") -> None:
+        """Add the canary blue to each service."""
+        canary = {"trafficPercent": percent, "predictor": {"name": "blue", **_build_model(version)}}
         patch = json.dumps({"spec": {"canary": [canary]}})
         await self.run(f"kubectl patch isvc $name --type=merge -p '{patch}'")
+        await self.wait()
+
+    async def remove_canaries(self) -> None:
+        """Delete the canaries from the specs."""
+        await self.run("""kubectl patch isvc $name --type=merge -p '{"spec":{"canary":null}}'""")
         await self.wait()
 
     async def move_callers(self) -> int:
@@ -124,7 +131,7 @@ class Callers:
         await asyncio.to_thread(client.wait_until, "the callers' move", self._have_moved)
 
     async def check_share(self, percent: int) -> None:
-        """Compare the canary's share of each caller's next requests with its weight."""
+        """Compare the share of v2 in each caller's next requests with a percentage."""
         samples = {host: traffic.list_next(SAMPLE) for host, traffic in self._traffic.items()}
         counts = await self._call_address(SAMPLE, {}) if "m" in self._names else {}
         async with asyncio.timeout(client.SECONDS):
@@ -246,8 +253,8 @@ def _build_model(version: str) -> Object:
     return {"model": scenarios.build_model(version, env=env, ports=ports)}
 
 
-async def raise_and_promote(callers: Callers) -> None:
-    """Take canaries at 30% to the end of their life. No step replaces a caller again."""
+async def promote_and_remove(callers: Callers, *, aborts_first: bool = False) -> None:
+    """Promote canaries that are at 30%, and remove later ones. No step replaces a caller again."""
     await callers.check_share(30)
     await callers.check_tag_and_privacy()
     pods = callers.list_caller_pods()
@@ -256,5 +263,12 @@ async def raise_and_promote(callers: Callers) -> None:
     await callers.check_share(80)
     await callers.run("ingressctl canary $name promote")
     await callers.wait()
+    await callers.check_share(100)
+    await callers.add_canaries(30, "v1")
+    await callers.check_share(70)
+    if aborts_first:
+        await callers.run("ingressctl canary $name abort")
+        await callers.wait()
+    await callers.remove_canaries()
     await callers.check_share(100)
     assert callers.list_caller_pods() == pods

@@ -32,4 +32,4 @@ async def test_every_caller_gets_the_share(bed, pods, shell, routing):
     team = callers.Callers(bed, pods, shell, namespace)
     async with team.serve():
         await team.add_canaries(30)
-        await callers.raise_and_promote(team)
+        await callers.promote_and_remove(team)

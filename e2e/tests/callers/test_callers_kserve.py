@@ -38,4 +38,5 @@ async def test_every_caller_gets_the_share_after_its_edit(bed, pods, shell, rout
         assert await team.move_callers() == 3  # the transformer, the graph and the DomainMapping
         await team.run("ingressctl canary $name set 30")
         await team.wait()
-        await callers.raise_and_promote(team)
+        # KServe deletes a removed canary at once.
+        await callers.promote_and_remove(team, aborts_first=True)

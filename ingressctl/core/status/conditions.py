@@ -20,6 +20,8 @@ HOST_NOT_ON_GATEWAY = "HostNotOnGateway"
 ADDITIONAL_ROUTES_READY = "AdditionalRoutesReady"
 CANARY_BYPASSED = "CanaryBypassed"
 """An informational condition, which exists while some requests cannot reach a canary."""
+CALLERS_MOVING = "CallersMoving"
+"""The reason of that condition while the callers move to a new alias."""
 MODELS_PUBLISHED = "ModelsPublished"
 """An informational condition: a service that loses a model name still serves its own hosts."""
 

@@ -19,7 +19,6 @@ from ingressctl.plan.describe.owner_chain import OwnerNode
 from ingressctl.plan.describe.traffic_splits import Share
 from ingressctl.reconcile.pipeline import ReconcileResult
 from ingressctl.sources import registry
-from ingressctl.sources.kserve.inferenceservice.workloads import split_bypass
 
 _UNSEEN = "waiting for the controller to see the latest edit"
 
@@ -92,7 +91,7 @@ def list_pending(
         yield from _compare_shares(shares)
     yield from (f"the new {name} does not serve yet" for name in _list_late_followers(obj))
     bypassed = ready_state.get_condition(obj, conditions.CANARY_BYPASSED)
-    if bypassed.reason == split_bypass.MOVING:
+    if bypassed.reason == conditions.CALLERS_MOVING:
         yield bypassed.message
     idle = {share.backend for share in shares if share.desired == 0}
     desired = {child.ref: child.body for child in result.outcome.children} if result else {}

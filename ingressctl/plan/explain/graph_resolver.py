@@ -4,25 +4,30 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable, Iterable, Iterator, Mapping
+from contextlib import suppress
 from urllib.parse import urlsplit
 
+from ingressctl.api.formats import urls
 from ingressctl.api.kserve import configmaps, inferencegraphs, inferenceservices
 from ingressctl.api.kserve.inferencegraphs import KIND, Fallback, Spec, Step
 from ingressctl.api.records import replace
-from ingressctl.api.refs import Raw, Ref, ref_of
+from ingressctl.api.refs import Raw, Ref, annotations_of, labels_of, ref_of
 from ingressctl.core import naming
 from ingressctl.core.kinds import KNATIVE_SERVICE
 from ingressctl.core.model import Service
 from ingressctl.core.provider import Provider
+from ingressctl.core.route_format import parse_service
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.core.status import route_status
 from ingressctl.core.values import Value
 from ingressctl.plan.describe import owner_chain
 from ingressctl.plan.explain.model import Explanation
-from ingressctl.plan.routing import cluster_dns
+from ingressctl.plan.routing import cluster_dns, component_calls
+from ingressctl.plan.routing.component_calls import Call
 from ingressctl.sources.kserve.common import configuration
 from ingressctl.sources.kserve.inferencegraph import router_pod, targets, view
+from ingressctl.sources.kserve.inferenceservice import in_cluster
 
 _REVISION = re.compile(r"-\d{5}(-private)?$")
 _KSERVE_STEP_FIELDS = (
@@ -96,6 +101,34 @@ def resolve(
     except configmaps.ConfigError:
         propagate = None
     return ResolvedGraph(graph.ref, spec, propagate, graph.stopped)
+
+
+def list_canary_calls(backend: Service, reader: Reader) -> Iterator[tuple[Call, str]]:
+    """Yield a router's calls of Standard-mode services that have a canary, each with its path."""
+    graph = find_by_service(backend, reader.snapshot)
+    if graph is None or (spec := inferencegraphs.parse_lenient(graph)) is None:
+        return
+    with suppress(configmaps.ConfigError):  # has its own finding
+        for url in list_urls(targets.resolve(ref_of(graph), spec, reader).spec):
+            host = urls.get_host(url)
+            if host and (call := _find_call(graph, host, reader)):
+                yield call, urls.parse(url).path or "/"
+
+
+def _find_call(graph: Raw, host: str, reader: Reader) -> Call | None:
+    """Return the call that reaches the predictor: the router's own, or that of a transformer."""
+    called = parse_service(host, ref_of(graph).namespace)
+    name = called.name.rpartition("-")[0]
+    obj = reader.get(Ref(*inferenceservices.KIND, called.namespace, name))
+    service = inferenceservices.parse_lenient(obj) if obj else None
+    if service is None or not service.canaries:
+        return None
+    if called.name not in (service.object_name("predictor"), in_cluster.get_route_name(service)):
+        return component_calls.find(Service(called.namespace, called.name), reader)
+    metadata = labels_of(graph), annotations_of(graph)
+    return Call(
+        service.ref, "router", host, in_cluster.applies_mesh_routes(service, *metadata, reader)
+    )
 
 
 def _drop_extensions(spec: Spec) -> Spec:

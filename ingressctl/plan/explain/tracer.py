@@ -29,10 +29,10 @@ from ingressctl.plan.explain import (
     backend_roles,
     connection_errors,
     gateway_selection,
+    graph_resolver,
     hop_timeouts,
     no_route_hints,
     pool_members,
-    step_calls,
     uncertainty,
 )
 from ingressctl.plan.explain.checks import backend_checks, path_checks, unreachable_backends
@@ -141,7 +141,7 @@ class Tracer:
             if is_reached and call:
                 paths.setdefault(call, leaf.hops[-1].path)
             elif is_reached and leaf.service:
-                paths.update(step_calls.list_calls(leaf.service, self.tables.reader))
+                paths.update(graph_resolver.list_canary_calls(leaf.service, self.tables.reader))
         return tuple(CallTrace(call, self._trace_call(call, path)) for call, path in paths.items())
 
     def _trace_call(self, call: component_calls.Call, path: str) -> Attempt | None:

@@ -9,7 +9,7 @@ from ingressctl.api.kserve.inferenceservices import InferenceService
 from ingressctl.api.kserve.releases import Feature
 from ingressctl.api.switches import Switch
 from ingressctl.core.snapshot import Reader
-from ingressctl.core.status.conditions import CANARY_BYPASSED
+from ingressctl.core.status.conditions import CALLERS_MOVING, CANARY_BYPASSED
 from ingressctl.sources.kserve.inferenceservice import in_cluster
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
 from ingressctl.sources.kserve.inferenceservice.workloads import split_bypass
@@ -27,7 +27,7 @@ def report(scope: ServiceScope) -> None:
         return
     reason = next(iter(causes))
     draft.conditions.set(CANARY_BYPASSED, "True", reason, ". Also, ".join(causes.values()))
-    is_waiting_for_transformer = reason == split_bypass.MOVING and service.entry != "predictor"
+    is_waiting_for_transformer = reason == CALLERS_MOVING and service.entry != "predictor"
     if (reason == _NO_CALLER or is_waiting_for_transformer) and "canaryStatuses" in draft.fields:
         statuses = draft.fields["canaryStatuses"]
         draft.fields["canaryStatuses"] = [{**item, "trafficPercent": 0} for item in statuses]
@@ -43,7 +43,7 @@ def list_causes(service: InferenceService, reader: Reader) -> dict[str, str]:
     causes = {}
     if split_bypass.is_moving(service, reader):
         alias = in_cluster.get_route_name(service)
-        causes[split_bypass.MOVING] = f"callers in the cluster have yet to move to Service {alias}"
+        causes[CALLERS_MOVING] = f"callers in the cluster have yet to move to Service {alias}"
     if bypasses := list(split_bypass.find_bypasses(service, reader)):
         names = ", ".join(dict.fromkeys(bypass.caller for bypass in bypasses))
         causes["CallersNotSplit"] = f"requests from {names} reach no canary: {bypasses[0].remedy}"

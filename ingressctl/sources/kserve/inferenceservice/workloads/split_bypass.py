@@ -38,8 +38,6 @@ from ingressctl.sources.kserve.inferenceservice.workloads import (
 from ingressctl.sources.kserve.inferenceservice.workloads.callers import Caller
 
 TRANSFORMER = "the transformer"
-MOVING = "CallersMoving"
-"""The reason of the condition CanaryBypassed while the callers move to a new alias."""
 _ALL_CALLERS = "all callers of this cluster-local service"
 
 
@@ -175,7 +173,8 @@ def is_moving(service: InferenceService, reader: Reader) -> bool:
 def read_move(service: InferenceService) -> str:
     """Return the status's message if the controller is moving the callers, otherwise ""."""
     reported = conditions.get_condition(service.status, conditions.CANARY_BYPASSED)
-    return str(reported.get("message")) if reported.get("reason") == MOVING else ""
+    is_reported = reported.get("reason") == conditions.CALLERS_MOVING
+    return str(reported.get("message")) if is_reported else ""
 
 
 def describe_remedy(service: InferenceService, reader: Reader) -> str:

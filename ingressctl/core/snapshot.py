@@ -145,7 +145,7 @@ class Snapshot:
 
     def owned(self, owner: Owner, *, but: Container[Ref] = ()) -> tuple[Raw, ...]:
         """Return the objects that `owner` controls in its namespace, except those in `but`."""
-        found = [self._objects[ref] for ref in self.index.list_owned(owner) if ref not in but]
+        found = [self._objects[ref] for ref in self.index.list_owned(owner.ref) if ref not in but]
         return tuple(filter(owner.controls, found))
 
     @property
@@ -350,6 +350,13 @@ class Reader:
         self.lookups.update(lookups)
         return value
 
+    def derived_from(self, obj: Raw, key: Any, make: Callable[[Reader], T]) -> T:
+        """Like `derived`, for a value of one object. A controller's cache does not keep it."""
+        ref = ref_of(obj)
+        if self.snapshot.is_live or self.snapshot.get(ref) is not obj:
+            return make(self)
+        return self.derived((key, ref), make)
+
     def config(self, namespace: str, name: str, key: str) -> str | None:
         """Return a ConfigMap value, or None if the ConfigMap or key is missing."""
         ref = Ref("", "ConfigMap", namespace, name)
@@ -467,9 +474,9 @@ class ObjectIndex:
             any(by_namespace.values()) if namespace is None else bool(by_namespace.get(namespace))
         )
 
-    def list_owned(self, owner: Owner) -> tuple[Ref, ...]:
+    def list_owned(self, owner: Ref) -> tuple[Ref, ...]:
         """Return the refs whose controller matches the owner's kind, namespace and name."""
-        return self._owned.get(owner.ref[1:], ())
+        return self._owned.get(owner[1:], ())
 
     def with_changes(
         self,

@@ -82,3 +82,14 @@ import ingressctl.plan.checks.runner
 sys.exit(sys.argv[1] in sys.modules)
 """
     subprocess.run([sys.executable, "-c", code, schema.__name__], check=True)
+
+
+def test_a_repeated_list_is_judged_by_its_own_schema_and_copied():
+    ports, weights = (schema.list_of(schema.struct(n=schema.integer(0, most))) for most in (9, 1))
+    both = schema.struct(ports=ports, weights=weights)
+    for _ in range(2):
+        stored, errors = schema.normalize({"ports": [{"n": 5}], "weights": [{"n": 5}]}, both)
+        assert [error.path for error in errors] == ["weights[0].n"]
+        assert stored["ports"].pop() == {"n": 5}
+    errors = schema.validate({"ports": [{"n": float("inf")}]}, both)
+    assert [error.path for error in errors] == ["ports[0].n"]

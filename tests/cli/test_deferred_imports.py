@@ -17,10 +17,12 @@ ROOT = Path(__file__).parents[2]
 EXAMPLES = ROOT / "examples"
 PREVIEW = ("preview", "-f", EXAMPLES / "canary.yaml", "--against", EXAMPLES / "deployed")
 UNUSED_BY_PREVIEW = (
+    "api.admission.graphs",
     "api.comparison.tally",
     "api.formats.gjson.*",
     "cli.output.route_map.*",
     "extensions.autoscaling.*",
+    "extensions.graph_privacy.*",
     "plan.repository.application_sets",
     "plan.repository.source_repositories",
     "providers.*.knative.adapter",

@@ -6,7 +6,7 @@ from collections.abc import Iterable, Mapping
 from itertools import islice
 
 from ingressctl.api import limits
-from ingressctl.api.admission import graphs, implementations, schema
+from ingressctl.api.admission import implementations, schema
 from ingressctl.api.admission.defaulting import default
 from ingressctl.api.admission.validation import validate
 from ingressctl.api.kserve import inferencegraphs
@@ -75,6 +75,8 @@ def _collect_warnings(stored: Raw, differs: Differs) -> tuple[FieldError, ...]:
     spec = inferencegraphs.parse_lenient(stored)
     if spec is None:
         return ()
+    from ingressctl.api.admission import graphs  # noqa: PLC0415 - few inputs have a graph
+
     return tuple(islice(graphs.warnings(spec, differs=differs), limits.MAX_FINDINGS))
 
 

@@ -12,7 +12,6 @@ from typing import Any, TypeVar
 from pydantic import BaseModel, ValidationError
 from pydantic_core import ErrorDetails
 
-from ingressctl.api.admission.graphs import hints
 from ingressctl.api.formats import pydantic_errors, type_advice
 from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.kserve.inferenceservices import FRAMEWORKS
@@ -73,6 +72,8 @@ def _describe_error(detail: ErrorDetails, path: str) -> tuple[str, str]:
     if kind == "missing":
         return "Required value", f"set {path}"
     if kind in _EXPECTED_TYPES:
+        from ingressctl.api.admission.graphs import hints  # noqa: PLC0415 - few inputs have errors
+
         expected, found = _EXPECTED_TYPES[kind], _get_json_type(value)
         text = f'Invalid value: "{found}": {path} in body must be of type {expected}: "{found}"'
         return text, hints.suggest_fix(path, value) or _suggest_type(expected, path, value)

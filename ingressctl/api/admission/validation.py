@@ -10,7 +10,7 @@ import functools
 import itertools
 from collections.abc import Iterable, Iterator, Mapping
 
-from ingressctl.api.admission import graphs, runtimes, schema, services, updates
+from ingressctl.api.admission import runtimes, schema, services, updates
 from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.kserve import inferencegraphs
 from ingressctl.api.kserve.models import servingruntimes
@@ -114,6 +114,8 @@ def _validate_graph(
     differs: Differs,
     peers: Iterable[Raw],
 ) -> tuple[FieldError, ...]:
+    from ingressctl.api.admission import graphs  # noqa: PLC0415 - few inputs have a graph
+
     if operation == "update" and _is_terminating(new):
         return ()
     _, errors = schema.parse(InferenceGraph, new)

@@ -100,8 +100,10 @@ def _iter_keys(obj: Raw) -> Iterator[tuple[str, Mapping[str, Any], str]]:
     """Yield each label and annotation key, after the path and the content of its field."""
     for path, parent in _list_parents(obj):
         for name in ("annotations", "labels") if parent else ():
-            field, entries = f"{path}.{name}", get_mapping(parent, name)
-            yield from ((field, entries, key) for key in entries if isinstance(key, str))
+            entries = get_mapping(parent, name)
+            for key in entries:
+                if isinstance(key, str):
+                    yield f"{path}.{name}", entries, key
 
 
 def _list_parents(obj: Raw) -> Iterator[tuple[str, object]]:

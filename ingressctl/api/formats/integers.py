@@ -6,10 +6,11 @@ of the schema.
 
 from __future__ import annotations
 
-from collections.abc import Mapping
 from typing import Annotated, Any
 
 import msgspec
+
+from ingressctl.api.refs import MAPPINGS
 
 _MAX_EXACT_FLOAT = 2.0**53
 """A float represents every integer up to this value exactly."""
@@ -28,9 +29,13 @@ def normalize(value: Any) -> Any:
 
 def normalize_document(value: Any) -> Any:
     """Convert integral floats to ints recursively, copying only the parts that change."""
-    if isinstance(value, Mapping):
-        result = {name: normalize_document(inner) for name, inner in value.items()}
-        return result if any(result[name] is not value[name] for name in result) else value
+    if isinstance(value, MAPPINGS):
+        changed = {
+            name: normalized
+            for name, inner in value.items()
+            if type(inner) is not str and (normalized := normalize_document(inner)) is not inner
+        }
+        return {**value, **changed} if changed else value
     if isinstance(value, list):
         items = [normalize_document(inner) for inner in value]
         return items if any(a is not b for a, b in zip(items, value, strict=True)) else value

@@ -29,6 +29,8 @@ class LineMatcher(SequenceMatcher[Hashable]):
 
     def get_matching_blocks(self) -> list[Match]:
         """Return the runs of equal lines, followed by an empty one at the end of both texts."""
+        if max(len(self._old), len(self._new)) <= _MAX_PIECE:
+            return SequenceMatcher(None, self._old, self._new, autojunk=False).get_matching_blocks()
         blocks: list[Match] = []
         for old, new in self._pair(range(len(self._old)), range(len(self._new)), _MAX_DEPTH):
             if blocks and old - blocks[-1].a == new - blocks[-1].b == blocks[-1].size:

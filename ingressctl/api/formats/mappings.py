@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from typing import Any
+from typing import Any, TypeGuard
 
 from ingressctl.api.refs import MAPPINGS, Raw
 
@@ -26,8 +26,14 @@ def select_keys(values: Mapping[str, Any], *keys: str) -> dict[str, Any]:
 def get_mapping(value: object, *path: str) -> Raw:
     """Return the mapping at a path of keys, or an empty one if there is none."""
     for key in path:
-        value = value.get(key) if isinstance(value, MAPPINGS) else None
-    return value if value is not None and isinstance(value, MAPPINGS) else {}
+        if type(value) is not dict and not _is_mapping(value):  # a hot path, mostly with dicts
+            return {}
+        value = value.get(key)
+    return value if type(value) is dict or _is_mapping(value) else {}
+
+
+def _is_mapping(value: object) -> TypeGuard[Raw]:
+    return value is not None and isinstance(value, Mapping)
 
 
 def get_list(value: object, key: str) -> list[Any]:
@@ -49,5 +55,5 @@ def format_scalar(value: object) -> str:
 
 def list_items(parent: object, field: str) -> list[Raw]:
     """Return the mappings in a list field. Users may have edited a stored object."""
-    items = parent.get(field) if isinstance(parent, Mapping) else None
-    return [item for item in items if isinstance(item, Mapping)] if isinstance(items, list) else []
+    items = parent.get(field) if isinstance(parent, MAPPINGS) else None
+    return [item for item in items if isinstance(item, MAPPINGS)] if isinstance(items, list) else []

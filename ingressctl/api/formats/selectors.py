@@ -12,7 +12,7 @@ from ingressctl.api.records import Record
 
 _NAME = r"(?:[a-z0-9](?:[-a-z0-9.]*[a-z0-9])?/)?[A-Za-z0-9](?:[-A-Za-z0-9_.]*[A-Za-z0-9])?"
 _VALUE = r"(?:[A-Za-z0-9](?:[-A-Za-z0-9_.]*[A-Za-z0-9])?)?"
-_TERM = re.compile(
+_TERM = (
     rf"\s*(?:!\s*(?P<absent>{_NAME})"
     rf"|(?P<key>{_NAME})"
     rf"(?:\s*(?P<sign>==|!=|=)\s*(?P<value>{_VALUE})"
@@ -88,7 +88,7 @@ def parse(text: str) -> Selector:
     """Parse a label selector. Raises InvalidSelectorError."""
     terms, pos = [], 0
     while pos < len(text.rstrip()):
-        found = _TERM.match(text, pos)
+        found = re.compile(_TERM).match(text, pos)  # most commands parse no selector
         if found is None or found.end() == pos:
             raise InvalidSelectorError(f"{text!r} is not a valid label selector")
         terms.append(_parse_requirement(found))

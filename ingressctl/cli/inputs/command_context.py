@@ -13,7 +13,7 @@ from dataclasses import dataclass, field
 from datetime import UTC, datetime
 from functools import partial
 from pathlib import Path
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 import msgspec
 
@@ -34,7 +34,6 @@ from ingressctl.cli.inputs import (
     denials,
     git_base,
     input_files,
-    installation_reader,
     knative_serving,
     manifest_files,
     model_config_maps,
@@ -49,6 +48,7 @@ from ingressctl.cli.inputs.loaded_manifests import LoadedManifests
 from ingressctl.cli.inputs.project_file import Project
 from ingressctl.cli.output.console import Printer, SilentPrinter
 from ingressctl.cluster.client.kubeconfig.paths import list_search_paths
+from ingressctl.core.deferred import DeferredModule
 from ingressctl.core.kinds import CONFIG_MAP, DEPLOYMENT, HTTP_ROUTE, KNATIVE_INGRESS, Resource
 from ingressctl.core.provider import Provider
 from ingressctl.core.results.outcome import Finding, Origin
@@ -64,6 +64,11 @@ from ingressctl.plan.repository.source_files import ChangedFiles
 from ingressctl.plan.routing import knative_ingresses
 from ingressctl.plan.simulate import config_overrides, directory_base
 from ingressctl.reconcile.resources import kinds
+
+if TYPE_CHECKING:
+    from ingressctl.cli.inputs import installation_reader
+else:
+    installation_reader = DeferredModule("ingressctl.cli.inputs.installation_reader")
 
 _NO_BASELINE = "an empty cluster (there is no kubeconfig; name a baseline with --against)"
 

@@ -11,7 +11,7 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
-from ingressctl.api.refs import Raw, Ref, owner_of
+from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.cluster.workqueue import Priority, WorkQueue
 from ingressctl.core.status import conditions
 from ingressctl.core.store.object_store import ObjectStore
@@ -61,7 +61,7 @@ class OwnerDelay:
             return False
         if self._queue.is_pending(ref):  # its own reconcile may still create children
             return True
-        children = self._store.index.list_owned(owner_of(obj))
+        children = self._store.index.list_owned(ref_of(obj))
         return any(child in self._held or self._queue.is_pending(child) for child in children)
 
 

@@ -110,9 +110,9 @@ def _list_parts(obj: Raw) -> dict[str, object]:
 def _may_have_sign(holders: Iterable[object]) -> bool:
     """Most objects have no such key, and this runs several times in each reconcile."""
     for holder in holders:
-        if isinstance(holder, MAPPINGS):
+        if holder and isinstance(holder, MAPPINGS):
             for entries in (holder.get("labels"), holder.get("annotations")):
-                if isinstance(entries, MAPPINGS) and any(map(_may_be_sign, entries)):
+                if entries and isinstance(entries, MAPPINGS) and any(map(_may_be_sign, entries)):
                     return True
     return False
 

@@ -4,17 +4,22 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator
-from typing import NamedTuple
+from typing import TYPE_CHECKING, NamedTuple
 
-from ingressctl.api.admission.graphs import locations
 from ingressctl.api.formats import urls
 from ingressctl.api.formats.mappings import get_mapping, get_text
 from ingressctl.api.knative import keys
 from ingressctl.api.kserve import inferencegraphs, route_labels
 from ingressctl.api.kserve.inferenceservices import COMPONENTS
 from ingressctl.api.refs import Raw, Ref, is_alias, ref_of
+from ingressctl.core.deferred import DeferredModule
 from ingressctl.core.kinds import INFERENCE_GRAPH, INFERENCE_SERVICE, KNATIVE_SERVICE, SERVICE
 from ingressctl.core.snapshot import Reader
+
+if TYPE_CHECKING:
+    from ingressctl.api.admission.graphs import locations
+else:
+    locations = DeferredModule("ingressctl.api.admission.graphs.locations")
 
 _MAX_ALIASES = 8
 _VARIANT_AFFIXES = re.compile(r"^(latest|prev)-|-\d{5}(-private)?$")

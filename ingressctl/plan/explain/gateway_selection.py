@@ -105,7 +105,7 @@ def group_equivalent(
 def _is_bystander(gateway: TableGateway, request: Request, is_related: IsRelated | None) -> bool:
     """Return whether a gateway matches the host only with an unrelated wildcard."""
     table, entry = gateway
-    if is_related is None:
+    if is_related is None or not table.hosts:
         return False
     pattern, host = next(table.candidates(replace(request, entry=entry)), ("", None))
     if host is None or not pattern.startswith("*") or is_related(host):
@@ -128,7 +128,7 @@ def _drop_hostless_misses(gateways: list[TableGateway], request: Request) -> lis
 
 def _has_host(gateway: TableGateway, request: Request) -> bool:
     table, entry = gateway
-    return next(table.candidates(replace(request, entry=entry)), None) is not None
+    return bool(table.hosts) and any(table.candidates(replace(request, entry=entry)))
 
 
 def _has_http_route(gateway: TableGateway, request: Request) -> bool:

@@ -13,7 +13,8 @@ def iter_descendants(refs: Iterable[Ref], snapshot: Snapshot) -> Iterator[Ref]:
     pending = list(refs)
     seen: set[Ref] = set()
     while pending:
-        obj = snapshot.get(pending.pop())
+        parent = pending.pop()
+        obj = snapshot.get(parent) if snapshot.index.list_owned(parent) else None
         for ref in map(ref_of, snapshot.owned(owner_of(obj), but=seen) if obj else ()):
             seen.add(ref)
             pending.append(ref)

@@ -157,11 +157,13 @@ _PLAIN = frozenset(("tag:yaml.org,2002:map", "tag:yaml.org,2002:seq"))
 class _Builder:
     """Builds the value of one document. Aliased nodes are built once and shared."""
 
-    __slots__ = ("document", "done", "in_progress", "sizes")
+    __slots__ = ("document", "done", "in_progress", "size", "sizes")
 
     def __init__(self, document: YamlDocument) -> None:
         self.document = document
         self.done: dict[int, Any] = {}
+        self.size = 0
+        """The values so far with aliases expanded, which stops "billion laughs" documents."""
         self.sizes: dict[int, int] = {}
         self.in_progress: set[int] = set()
 
@@ -171,20 +173,22 @@ class _Builder:
             return _build_scalar(node)
         key = id(node)
         if key in self.done:
+            self.size += self.sizes[key]
             return self.done[key]
         if key in self.in_progress:
             raise YamlError("an alias contains itself", node.start_mark.line + 1)
         if node.tag not in _PLAIN:
             raise YamlError(f"unknown tag {node.tag}", node.start_mark.line + 1)
         self.in_progress.add(key)
-        value = (
-            self._build_mapping(node)
-            if isinstance(node, yaml.MappingNode)
-            else self._build_list(node)
-        )
+        size_before, is_mapping = self.size, isinstance(node, yaml.MappingNode)
+        value = self._build_mapping(node) if is_mapping else self._build_list(node)
         self.in_progress.discard(key)
         self.done[key] = value
-        self._check_size(node)
+        self.size += len(node.value) * (2 if is_mapping else 1)
+        self.sizes[key] = self.size - size_before
+        if self.sizes[key] >= MAX_VALUES:
+            text = f"the document expands to more than {MAX_VALUES} values"
+            raise YamlError(text, node.start_mark.line + 1)
         return value
 
     def _build_list(self, node: yaml.Node) -> list[Any]:
@@ -216,18 +220,6 @@ class _Builder:
         if not all(isinstance(item, dict) for item in values):
             raise YamlError("<< needs a mapping", node.start_mark.line + 1)
         return values
-
-    def _check_size(self, node: yaml.Node) -> None:
-        """Count values with aliases expanded, to stop "billion laughs" documents."""
-        sizes = self.sizes
-        size = 1
-        for item in node.value:
-            for child in item if isinstance(item, tuple) else (item,):
-                size += sizes.get(id(child), 1)
-        sizes[id(node)] = size
-        if size > MAX_VALUES:
-            text = f"the document expands to more than {MAX_VALUES} values"
-            raise YamlError(text, node.start_mark.line + 1)
 
 
 def _build_scalar(node: yaml.ScalarNode) -> Any:

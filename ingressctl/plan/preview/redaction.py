@@ -128,7 +128,7 @@ def _strip_empty(value: Any) -> Any:
     if isinstance(value, dict):
         cleaned = {}
         for key, item in value.items():
-            if isinstance(item, (dict, list)):
+            if type(item) is not str and isinstance(item, (dict, list)):
                 if kept := _strip_empty(item):
                     cleaned[key] = kept
             elif item is not None and item != "":

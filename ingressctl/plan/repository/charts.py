@@ -11,15 +11,21 @@ import os.path
 import re
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, field
-from typing import Any, NamedTuple
+from typing import TYPE_CHECKING, Any, NamedTuple
 
 from ingressctl.api.formats.mappings import get_list, get_mapping, get_text
 from ingressctl.api.refs import Raw
+from ingressctl.core.deferred import DeferredModule
 from ingressctl.plan.manifests import flux_values, helm_values, values
 from ingressctl.plan.manifests.helm_assignments import Assignment
-from ingressctl.plan.repository import argo_sources, deployer_fields
+from ingressctl.plan.repository import deployer_fields
 from ingressctl.plan.repository.deployers import Deployer
 from ingressctl.plan.repository.tree import Tree
+
+if TYPE_CHECKING:
+    from ingressctl.plan.repository import argo_sources
+else:
+    argo_sources = DeferredModule("ingressctl.plan.repository.argo_sources")
 
 MANIFEST = "Chart.yaml"
 MAX_BYTES = 64 << 20

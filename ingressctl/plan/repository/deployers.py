@@ -8,16 +8,22 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Iterator, Mapping
 from functools import lru_cache
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 import msgspec
 
 from ingressctl.api.formats.mappings import get_list, get_mapping, get_text
 from ingressctl.api.records import Record, replace
 from ingressctl.api.refs import Raw, ref_of
+from ingressctl.core.deferred import DeferredModule
 from ingressctl.core.kinds import ARGO_APPLICATION, FLUX_HELM_RELEASE, FLUX_KUSTOMIZATION
 from ingressctl.plan.manifests import helm_releases, values
-from ingressctl.plan.repository import argo_sources, deployer_fields
+from ingressctl.plan.repository import deployer_fields
+
+if TYPE_CHECKING:
+    from ingressctl.plan.repository import argo_sources
+else:
+    argo_sources = DeferredModule("ingressctl.plan.repository.argo_sources")
 
 MENTION = re.compile(rb"kustomize\.toolkit\.fluxcd\.io/v1|kind[\"']?: *[\"']?Application(?:Set)?\b")
 HELM_CHART = ("source.toolkit.fluxcd.io", "HelmChart")

@@ -29,7 +29,7 @@ ANY_HOST = "*"
 class HostIndex:
     """One provider's objects, indexed by host pattern."""
 
-    __slots__ = ("_by_host", "objects")
+    __slots__ = ("_by_host", "_has_wildcards", "objects")
 
     def __init__(self, objects: Iterable[Raw], *, cluster_domain: str) -> None:
         self._by_host: dict[str, dict[Ref, Raw]] = {}
@@ -38,16 +38,19 @@ class HostIndex:
             ref = ref_of(obj)
             for host in list_host_patterns(obj, ref, cluster_domain):
                 self._by_host.setdefault(host, {})[ref] = obj
+        self._has_wildcards = any(host.startswith("*") for host in self._by_host)
 
     def find(self, host: str) -> dict[Ref, Raw]:
         """Return the objects that may affect a lowercase host without a port."""
         found: dict[Ref, Raw] = {}
-        for pattern in patterns(host):
+        for pattern in patterns(host) if self._has_wildcards else (host,):
             found |= self._by_host.get(pattern, {})
         return found
 
     def count_wildcards(self, host: str) -> int:
         """Return how many of a host's objects affect other hosts too."""
+        if not self._has_wildcards:
+            return 0
         return sum(
             len(self._by_host.get(pattern, ())) for pattern in patterns(host) if pattern != host
         )

@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping
 from contextlib import suppress
 from itertools import pairwise
-from typing import NamedTuple
+from typing import TYPE_CHECKING, NamedTuple
 
 from ingressctl.api.formats import masking
 from ingressctl.api.formats.mappings import get_list, get_mapping, get_text
@@ -19,6 +19,7 @@ from ingressctl.api.kserve import inferencegraphs, inferenceservices
 from ingressctl.api.kserve.inferenceservices import SOURCE_URI_ANNOTATION, InferenceService
 from ingressctl.api.kserve.pod_texts import STORAGE_PATH_PREFIX
 from ingressctl.api.refs import Kind, Raw, Ref, controller_ref, ref_of, uid_of
+from ingressctl.core.deferred import DeferredModule
 from ingressctl.core.kinds import (
     DEPLOYMENT,
     KNATIVE_REVISION,
@@ -27,12 +28,16 @@ from ingressctl.core.kinds import (
 )
 from ingressctl.core.model import Service, Target, WeightedBackend
 from ingressctl.core.snapshot import Reader
-from ingressctl.plan.describe import traffic_splits
 from ingressctl.plan.explain import pool_members
 from ingressctl.plan.routing import gateway_topology, pod_templates
 from ingressctl.plan.traffic import graph_shares
 from ingressctl.plan.traffic.model import TrafficChange
 from ingressctl.providers.istio import subsets
+
+if TYPE_CHECKING:
+    from ingressctl.plan.describe import traffic_splits
+else:
+    traffic_splits = DeferredModule("ingressctl.plan.describe.traffic_splits")
 
 _MODEL_FLAGS = ("--model_id", "--model")
 """The flags with which the Hugging Face runtime and vLLM download a model themselves."""

@@ -10,6 +10,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
+from functools import partial
 
 from ingressctl.api.records import Record, replace
 from ingressctl.api.refs import Raw, Ref, kind_of, ref_of
@@ -136,7 +137,8 @@ def _add_route(obj: Raw, parent: Raw, builder: _TableBuilder) -> None:
             )
         else:
             if result.entry not in by_entry:
-                rules = _read_rules(obj, result.entry, builder)
+                read = partial(_read_rules, obj, result.entry, builder.get_profile(result.entry))
+                rules = builder.reader.derived_from(obj, ("route-rules", result.entry), read)
                 by_entry[result.entry] = rejections.refuse_unresolved(rules, obj, parent)
             _add_attachment(obj, result, by_entry[result.entry], builder)
 
@@ -147,16 +149,17 @@ def _find_error(obj: Raw, profile: ImplementationProfile) -> str:
     return next((error for rule in rules for error in implementations.iter_istio_errors(rule)), "")
 
 
-def _read_rules(obj: Raw, entry: str, builder: _TableBuilder) -> tuple[TableRule, ...]:
-    profile = builder.get_profile(entry)
+def _read_rules(
+    obj: Raw, entry: str, profile: ImplementationProfile, reader: Reader
+) -> tuple[TableRule, ...]:
     rules = route_rules.read(
         obj,
-        builder.reader,
+        reader,
         is_mesh=profile is _MESH,
         is_istio=profile is ISTIO,
-        alias_refuser=implementations.find_external_name_refuser(entry, builder.reader),
+        alias_refuser=implementations.find_external_name_refuser(entry, reader),
     )
-    retries = mesh_config.read_retries(builder.reader) if profile is ISTIO else 0
+    retries = mesh_config.read_retries(reader) if profile is ISTIO else 0
     return tuple(replace(rule, retries=retries) if retries else rule for rule in rules)
 
 

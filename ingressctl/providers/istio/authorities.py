@@ -18,10 +18,11 @@ class RulesByAuthority:
 
     def __init__(self, rules: list[TableRule]) -> None:
         self._rules = rules
+        self._is_divided = len(rules) >= _MIN_DIVIDED_RULES
         self._positions: PrefixMap[list[int]] = PrefixMap()
         # Istio passes a host that has no route at all to a wildcard, so each host keeps one.
         self._first_route: list[int] = []
-        for position, rule in enumerate(rules if len(rules) >= _MIN_DIVIDED_RULES else ()):
+        for position, rule in enumerate(rules if self._is_divided else ()):
             match = rule.matches[0]
             prefix = "" if pattern_fault(match) else get_host_prefix(match)
             self._positions.setdefault(prefix, []).append(position)
@@ -30,7 +31,7 @@ class RulesByAuthority:
 
     def select(self, host: str) -> list[TableRule]:
         """Return the rules in order, without most of those that require another host."""
-        if host.startswith("*") or len(self._rules) < _MIN_DIVIDED_RULES:
+        if not self._is_divided or host.startswith("*"):
             return self._rules
         positions = set(self._first_route).union(*self._positions.find(host))
         return [self._rules[position] for position in sorted(positions)]

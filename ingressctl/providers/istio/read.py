@@ -71,7 +71,7 @@ def build_table(objects: Iterable[Raw], *, reader: Reader) -> Table:
     virtual_services = [obj for obj in objects if kind_of(obj) == VIRTUAL_SERVICE]
     for obj in sorted(virtual_services, key=_rank_by_age):
         ref, spec = ref_of(obj), obj.get("spec") or {}
-        builder.parsed[ref] = routes.read_rules(obj, reader=reader, findings=builder.findings)
+        builder.parsed[ref] = _read_rules(obj, builder)
         builder.hosts[ref] = [
             gateways.qualify_host(str(host), ref.namespace, reader)
             for host in spec.get("hosts") or ()
@@ -93,6 +93,18 @@ def build_table(objects: Iterable[Raw], *, reader: Reader) -> Table:
         if not _is_superseded(*key, builder)
     )
     return Table("istio", hosts, tuple(builder.refusals), tuple(builder.findings), known)
+
+
+def _read_rules(obj: Raw, builder: _TableBuilder) -> tuple[TableRule, ...]:
+    """Parse an object once for the tables of all its hosts."""
+
+    def parse(reader: Reader) -> tuple[tuple[TableRule, ...], routes.Findings]:
+        findings: routes.Findings = {}
+        return routes.read_rules(obj, reader=reader, findings=findings), findings
+
+    rules, findings = builder.reader.derived_from(obj, "istio-rules", parse)
+    builder.findings.update(findings)
+    return rules
 
 
 def _get_entry(gateway: Raw, reader: Reader) -> str:

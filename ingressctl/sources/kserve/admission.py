@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator
+from typing import TYPE_CHECKING
 
 from ingressctl.api import admission, limits
 from ingressctl.api.admission import modes
-from ingressctl.api.admission.graphs import cross_graph
 from ingressctl.api.kserve import configmaps, inferencegraphs, inferenceservices
 from ingressctl.api.kserve.inferenceservices import FieldTypeError
 from ingressctl.api.kserve.releases import Feature, Features
@@ -21,14 +21,21 @@ from ingressctl.api.refs import (
 )
 from ingressctl.api.switches import Switch
 from ingressctl.core import naming
+from ingressctl.core.deferred import DeferredModule
 from ingressctl.core.kinds import CLUSTER_SERVING_RUNTIME, SERVING_RUNTIME
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Kind, Reader, Snapshot
 from ingressctl.core.source import annotation_errors
 from ingressctl.sources.kserve.common import configuration, deployment_modes
-from ingressctl.sources.kserve.inferencegraph import claims as graph_claims
 from ingressctl.sources.kserve.inferenceservice import claims, validation, views
 from ingressctl.sources.kserve.inferenceservice.podspec import placeholders
+
+if TYPE_CHECKING:
+    from ingressctl.api.admission.graphs import cross_graph
+    from ingressctl.sources.kserve.inferencegraph import claims as graph_claims
+else:
+    cross_graph = DeferredModule("ingressctl.api.admission.graphs.cross_graph")
+    graph_claims = DeferredModule("ingressctl.sources.kserve.inferencegraph.claims")
 
 RUNTIMES: tuple[Kind, ...] = (
     SERVING_RUNTIME,

@@ -26,12 +26,13 @@ MILLISECOND = 1_000_000
 """In nanoseconds."""
 
 _LABEL = r"(?!-)[-a-zA-Z0-9]{1,63}(?<!-)"
+_match_label = re.compile(_LABEL).fullmatch
 _MAX_HOST_LENGTH = 255
 
 
 def is_label(value: str) -> bool:
     """Return whether a string is a DNS label, in which Istio allows capital letters."""
-    return re.fullmatch(_LABEL, value) is not None
+    return _match_label(value) is not None
 
 
 def is_host(value: str) -> bool:

@@ -11,12 +11,16 @@ from collections.abc import Callable, Hashable, Iterable, Iterator, Mapping
 from functools import lru_cache
 from typing import Any, NamedTuple
 
+import orjson
+
 from ingressctl.api.formats import spelling, type_advice
+from ingressctl.api.records import Record, replace
 from ingressctl.api.refs import Raw
 from ingressctl.api.refusals import FieldError
 
 INT32_MAX = 2**31 - 1
 _USE_AT_MOST = "use at most "
+_MAX_CACHED_BYTES = 1024
 
 
 class Problem(NamedTuple):
@@ -30,7 +34,7 @@ class Problem(NamedTuple):
 Rule = Callable[[Any], Iterable[Problem]]
 
 
-class Schema(NamedTuple):
+class Schema(Record, frozen=True, eq=False):
     """A type and its rules. `each` describes the items of a list or the values of a map."""
 
     type_name: str
@@ -42,11 +46,11 @@ class Schema(NamedTuple):
 
     def where(self, *rules: Rule) -> Schema:
         """Return a copy with further rules."""
-        return self._replace(rules=(*self.rules, *rules))
+        return replace(self, rules=(*self.rules, *rules))
 
     def defaulting_to(self, value: object) -> Schema:
         """Return a copy with the value that an absent field gets."""
-        return self._replace(default=value)
+        return replace(self, default=value)
 
 
 ANY, TEXT, BOOLEAN = Schema(""), Schema("a string"), Schema("a Boolean")
@@ -118,7 +122,7 @@ def choice(names: str) -> Schema:
 
 def integer(least: int = -INT32_MAX - 1, most: int = INT32_MAX) -> Schema:
     """Return the schema of an integer within inclusive bounds."""
-    return number(least, most)._replace(type_name="an integer")
+    return replace(number(least, most), type_name="an integer")
 
 
 def number(least: float, most: float) -> Schema:
@@ -251,12 +255,35 @@ def _visit_mapping(value: Raw, schema: Schema, path: str, errors: list[FieldErro
         is_text = type(inner) is str and field.type_name == "a string"
         if is_text and not _apply_to_scalar(field.rules, inner):  # most values end here
             visited[name] = inner
+        elif type(inner) is list and (valid := _find_valid_list(inner, field)):
+            visited[name] = orjson.loads(valid)
         elif inner is not None:
             visited[name] = _visit(inner, field, f"{path}.{name}", errors)
         elif name in schema.required:
             errors.append(_to_error(path, Problem(f"has no {name}", f"set {name}")))
             visited[name] = _MALFORMED
     return visited
+
+
+def _find_valid_list(items: list[Any], schema: Schema) -> bytes | None:
+    """Return a short list as normalized JSON, or None if it must be visited.
+
+    Generated routes repeat most of their matches, filters and parents, so the result is cached.
+    """
+    try:
+        encoded = orjson.dumps(items)
+    except TypeError:
+        return None
+    if len(encoded) > _MAX_CACHED_BYTES or b"null" in encoded:  # an infinite number becomes null
+        return None
+    return _normalize_json(encoded, schema)
+
+
+@lru_cache(maxsize=1024)
+def _normalize_json(encoded: bytes, schema: Schema) -> bytes | None:
+    errors: list[FieldError] = []
+    visited = _visit(orjson.loads(encoded), schema, "", errors)
+    return None if errors else orjson.dumps(visited)
 
 
 def _to_error(path: str, problem: Problem) -> FieldError:

@@ -27,18 +27,14 @@ from ingressctl.plan.manifests import flux_values, folder_filter, variables
 from ingressctl.plan.manifests.loader import Diagnostic, Document
 from ingressctl.plan.manifests.values import iter_objects
 from ingressctl.plan.manifests.variables import Substitution
-from ingressctl.plan.repository import (
-    argo_sources,
-    deployers,
-    relevance,
-    unrendered,
-)
+from ingressctl.plan.repository import deployers, relevance, unrendered
 from ingressctl.plan.repository.deployers import Deployer
 from ingressctl.plan.repository.layout import Unit
 
 if TYPE_CHECKING:
     from ingressctl.plan.repository import (
         application_sets,
+        argo_sources,
         deployed_paths,
         source_repositories,
         value_holders,
@@ -48,6 +44,7 @@ else:
     deployed_paths = DeferredModule("ingressctl.plan.repository.deployed_paths")
     source_repositories = DeferredModule("ingressctl.plan.repository.source_repositories")
     value_holders = DeferredModule("ingressctl.plan.repository.value_holders")
+    argo_sources = DeferredModule("ingressctl.plan.repository.argo_sources")
 
 MAX_DEPLOYERS = 10_000
 MAX_PROCESSES = 8

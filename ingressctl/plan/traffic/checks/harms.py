@@ -119,7 +119,7 @@ def _ends_canary(change: TrafficChange, before: RoutingState, after: RoutingStat
         for component in _list_split_components(new)
         for form in (f"prev-{owner.name}-{component}", f"{owner.name}-{component}-prev")
     )
-    if not any(re.search(build_word_pattern(form), change.host) for form in split):
+    if not any(_has_word(change.host, form) for form in split):
         tags.add(inferenceservices.PREVIOUS_TAG)
     # A template can put the tag on either side of the name, as in v2-iris-predictor.
     name = owner.name
@@ -128,7 +128,12 @@ def _ends_canary(change: TrafficChange, before: RoutingState, after: RoutingStat
         for tag in tags
         for form in (f"{tag}-{name}", f"{name}-{tag}-predictor", f"{name}-predictor-{tag}")
     )
-    return any(re.search(build_word_pattern(form), change.host) for form in forms)
+    return any(_has_word(change.host, form) for form in forms)
+
+
+def _has_word(host: str, word: str) -> bool:
+    """The substring test avoids compiling a pattern for each service."""
+    return word in host and re.search(build_word_pattern(word), host) is not None
 
 
 def _list_canaries(service: Raw | None) -> set[str]:

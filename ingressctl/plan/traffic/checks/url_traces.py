@@ -7,10 +7,13 @@ from __future__ import annotations
 
 from collections.abc import Callable, Collection, Iterable, Iterator
 from datetime import UTC, datetime
+from functools import cache, partial
+from typing import TYPE_CHECKING
 
 from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.kserve import inferencegraphs, inferenceservices
 from ingressctl.api.refs import Raw, Ref, controller_ref
+from ingressctl.core.deferred import DeferredModule
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.settings import Settings
 from ingressctl.core.source.checks import CheckContext
@@ -28,17 +31,21 @@ from ingressctl.plan.traffic.checks import (
     detached_policies,
     envoy_gateway_checks,
     exposed_services,
-    graph_steps,
     mesh_checks,
     partial_protection,
     probed_services,
     replaced_labels,
-    step_policies,
     traced_urls,
 )
 from ingressctl.plan.traffic.checks.traced_urls import TracedUrl
 from ingressctl.plan.traffic.checks.url_checker import UrlChecker
 from ingressctl.reconcile import pipeline
+
+if TYPE_CHECKING:
+    from ingressctl.plan.traffic.checks import graph_steps, step_policies
+else:
+    graph_steps = DeferredModule("ingressctl.plan.traffic.checks.graph_steps")
+    step_policies = DeferredModule("ingressctl.plan.traffic.checks.step_policies")
 
 _CAUSE_CODES = frozenset(
     {
@@ -139,13 +146,13 @@ def find_failures(
 def _list_knative_sources(subjects: Collection[Ref], context: CheckContext) -> list[Raw]:
     """Return Knative's Services and DomainMappings, without the components of unrelated models."""
     sources = predicted_routes.list_sources(context.reader)
-    referenced_names = references.list_names(context.snapshot) if sources else set()
+    list_referenced = cache(partial(references.list_names, context.snapshot))
     has_graphs = any(ref.group_kind == inferencegraphs.KIND for ref in subjects)
 
     def is_related(owner: Ref | None) -> bool:
         if owner is None or has_graphs:
             return True
-        return owner in subjects or owner.name in referenced_names or not _has_url(owner, context)
+        return owner in subjects or owner.name in list_referenced() or not _has_url(owner, context)
 
     return [obj for obj in sources if is_related(controller_ref(obj))]
 

@@ -11,6 +11,7 @@ tag by its host or by the Knative-Serving-Tag header, so a private tag must lose
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence, Set
+from typing import TYPE_CHECKING
 
 from ingressctl.api.knative import ingresses, keys
 from ingressctl.api.knative.ingresses import Path, Rule
@@ -19,11 +20,16 @@ from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, labels_of, ref_of
 from ingressctl.api.switches import Switch
 from ingressctl.core.control_annotations import is_paused
+from ingressctl.core.deferred import DeferredModule
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source import cluster_local, privacy_signs
 from ingressctl.core.status import private_tags
-from ingressctl.extensions.graph_privacy import publication
 from ingressctl.extensions.serving.resources import KSERVICE, ROUTE, SERVICE
+
+if TYPE_CHECKING:
+    from ingressctl.extensions.graph_privacy import publication
+else:
+    publication = DeferredModule("ingressctl.extensions.graph_privacy.publication")
 
 TAG_HEADER = "Knative-Serving-Tag"
 

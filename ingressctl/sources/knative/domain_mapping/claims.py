@@ -3,17 +3,23 @@
 from __future__ import annotations
 
 from datetime import datetime
+from typing import TYPE_CHECKING
 
 from ingressctl.api.refs import Raw, Ref, labels_of, ref_of
 from ingressctl.api.switches import Switch
+from ingressctl.core.deferred import DeferredModule
 from ingressctl.core.passes import tenancy
 from ingressctl.core.results.outcome import Outcome, Patch, ReconcileFailure
 from ingressctl.core.results.shared_objects import SharedChanges, SharedObject
 from ingressctl.core.routing import knative_hosts
 from ingressctl.core.snapshot import Reader
 from ingressctl.extensions.serving.resources import DOMAIN_CLAIM, DOMAIN_MAPPING, KINGRESS
-from ingressctl.sources.knative.common import child_ingress
 from ingressctl.sources.knative.common.reconciliation import Reconciliation
+
+if TYPE_CHECKING:
+    from ingressctl.sources.knative.common import child_ingress
+else:
+    child_ingress = DeferredModule("ingressctl.sources.knative.common.child_ingress")
 
 DOMAIN_CLAIMED = "DomainClaimed"
 USER_LABEL = "ingressctl.dev/claimed-by"

@@ -32,21 +32,25 @@ from ingressctl.core.deferred import DeferredModule
 from ingressctl.core.kinds import CONFIG_MAP, Resource
 from ingressctl.core.results.outcome import Finding, Outcome
 from ingressctl.core.snapshot import Reader, Snapshot
-from ingressctl.extensions.graph_privacy import publication
 from ingressctl.extensions.kingress import adapter_registry, classes
 from ingressctl.extensions.kingress.adapter import Adapter, Translation, TranslationError
 from ingressctl.extensions.serving import resources
 from ingressctl.extensions.serving.resources import KINGRESS, REVISION, ROUTE, SERVICE
-from ingressctl.sources.knative.common import child_ingress, private_rules
+from ingressctl.sources.knative.common import private_rules
 from ingressctl.sources.knative.common.resolution import TrafficTarget
 from ingressctl.sources.knative.domain_mapping import claims, reference
-from ingressctl.sources.knative.domain_mapping import reconcile as mapping_reconciler
 from ingressctl.sources.knative.prediction import traffic
 
 if TYPE_CHECKING:
+    from ingressctl.extensions.graph_privacy import publication
+    from ingressctl.sources.knative.common import child_ingress
+    from ingressctl.sources.knative.domain_mapping import reconcile as mapping_reconciler
     from ingressctl.sources.knative.route import reconcile as route_reconciler
 else:
     route_reconciler = DeferredModule("ingressctl.sources.knative.route.reconcile")
+    mapping_reconciler = DeferredModule("ingressctl.sources.knative.domain_mapping.reconcile")
+    publication = DeferredModule("ingressctl.extensions.graph_privacy.publication")
+    child_ingress = DeferredModule("ingressctl.sources.knative.common.child_ingress")
 
 _ANY_TIME = datetime.fromtimestamp(0, UTC)
 """Only rollouts depend on the time, and a prediction shows their end."""

@@ -9,6 +9,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
 from functools import partial
+from typing import TYPE_CHECKING
 
 from ingressctl.api.formats.mappings import list_items
 from ingressctl.api.knative import ingresses
@@ -19,6 +20,7 @@ from ingressctl.api.observed_generation import is_observed
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, controller_ref, kind_of, owner_of, ref_of
 from ingressctl.core import model
+from ingressctl.core.deferred import DeferredModule
 from ingressctl.core.kinds import KNATIVE_CONFIGURATION, KNATIVE_ROUTE, KNATIVE_SERVICE
 from ingressctl.core.routing import knative_gateways
 from ingressctl.core.snapshot import Kind, Reader
@@ -27,7 +29,11 @@ from ingressctl.core.status import conditions
 from ingressctl.sources.knative.common import resolution
 from ingressctl.sources.knative.common.private_rules import TAG_HEADER
 from ingressctl.sources.knative.common.resolution import TrafficTarget
-from ingressctl.sources.knative.route import kingress
+
+if TYPE_CHECKING:
+    from ingressctl.sources.knative.route import kingress
+else:
+    kingress = DeferredModule("ingressctl.sources.knative.route.kingress")
 
 HTTP1_PORT, H2C_PORT = 80, 81
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from itertools import islice
+from typing import TYPE_CHECKING
 
 from ingressctl.api import limits
 from ingressctl.api.access import settings
@@ -13,14 +14,21 @@ from ingressctl.api.refs import Raw, Ref, format_annotation_path, ref_of
 from ingressctl.api.switches import Switch
 from ingressctl.core import remedies
 from ingressctl.core.access import policy
+from ingressctl.core.deferred import DeferredModule
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source import privacy_signs
 from ingressctl.core.source.cluster_local import is_marked_private
-from ingressctl.extensions.graph_privacy import callees, publication
 from ingressctl.finding_codes import codes
 from ingressctl.sources.kserve.checks.context import KServeContext
-from ingressctl.sources.kserve.inferencegraph import privacy
+
+if TYPE_CHECKING:
+    from ingressctl.extensions.graph_privacy import callees, publication
+    from ingressctl.sources.kserve.inferencegraph import privacy
+else:
+    callees = DeferredModule("ingressctl.extensions.graph_privacy.callees")
+    publication = DeferredModule("ingressctl.extensions.graph_privacy.publication")
+    privacy = DeferredModule("ingressctl.sources.kserve.inferencegraph.privacy")
 
 _MAX_CALLERS = 100
 

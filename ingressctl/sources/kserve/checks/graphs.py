@@ -8,18 +8,27 @@ if the path names a model.
 from __future__ import annotations
 
 from collections.abc import Iterator
+from typing import TYPE_CHECKING
 
-from ingressctl.api.admission.graphs import cross_graph, locations
 from ingressctl.api.formats import urls
 from ingressctl.api.kserve import inferencegraphs
+from ingressctl.core.deferred import DeferredModule
 from ingressctl.core.results.outcome import Finding
 from ingressctl.finding_codes import codes
 from ingressctl.sources.kserve.checks.context import KServeContext
 from ingressctl.sources.kserve.common import configuration
 
+if TYPE_CHECKING:
+    from ingressctl.api.admission.graphs import cross_graph, locations
+else:
+    cross_graph = DeferredModule("ingressctl.api.admission.graphs.cross_graph")
+    locations = DeferredModule("ingressctl.api.admission.graphs.locations")
+
 
 def check(context: KServeContext) -> Iterator[Finding]:
     """Report step URLs that use a public domain of the cluster or a router's host."""
+    if not context.snapshot.has_any(inferencegraphs.KIND):
+        return
     domains = (context.ingress.ingressDomain, *configuration.list_knative_domains(context.reader))
     suffixes = tuple(f".{domain}" for domain in domains if domain and not domain.startswith("svc."))
     routers = cross_graph.index_by_host(

@@ -18,14 +18,15 @@ from ingressctl.core.results.outcome import Finding
 from ingressctl.core.source.cluster_local import has_knative_local_label
 from ingressctl.finding_codes import codes
 from ingressctl.sources.kserve.checks.context import KServeContext
-from ingressctl.sources.kserve.inferencegraph import graph_json
 from ingressctl.sources.kserve.inferenceservice import views
 from ingressctl.sources.kserve.inferenceservice.workloads import callers
 
 if TYPE_CHECKING:
+    from ingressctl.sources.kserve.inferencegraph import graph_json
     from ingressctl.sources.kserve.refusals import workload_edits
 else:
     workload_edits = DeferredModule("ingressctl.sources.kserve.refusals.workload_edits")
+    graph_json = DeferredModule("ingressctl.sources.kserve.inferencegraph.graph_json")
 
 
 def check(context: KServeContext) -> Iterator[Finding]:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 from contextlib import suppress
+from typing import TYPE_CHECKING
 
 from ingressctl.api.kserve import configmaps, inferencegraphs
 from ingressctl.api.kserve.inferenceservices import (
@@ -15,6 +16,7 @@ from ingressctl.api.kserve.inferenceservices import (
 )
 from ingressctl.api.refs import Raw
 from ingressctl.api.switches import Switch
+from ingressctl.core.deferred import DeferredModule
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source import visibility_mistakes
@@ -24,9 +26,14 @@ from ingressctl.extensions import enforceability
 from ingressctl.sources.kserve.checks import access, internal_domain
 from ingressctl.sources.kserve.checks.context import KServeContext
 from ingressctl.sources.kserve.common import configuration, deployment_modes
-from ingressctl.sources.kserve.inferencegraph import privacy, view
 from ingressctl.sources.kserve.inferencegraph.scope import resolve_mode
 from ingressctl.sources.kserve.inferenceservice import views
+
+if TYPE_CHECKING:
+    from ingressctl.sources.kserve.inferencegraph import privacy, view
+else:
+    privacy = DeferredModule("ingressctl.sources.kserve.inferencegraph.privacy")
+    view = DeferredModule("ingressctl.sources.kserve.inferencegraph.view")
 
 
 def check(context: KServeContext) -> Iterator[Finding]:

@@ -3,24 +3,25 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from typing import TYPE_CHECKING
 
 from ingressctl.api.kserve import rollouts
 from ingressctl.api.kserve.rollout_plans import Plan
 from ingressctl.api.refs import uid_of
 from ingressctl.api.traffic import FULL_PERCENT
+from ingressctl.core.deferred import DeferredModule
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.status import conditions, workload_progress
 from ingressctl.finding_codes import codes
 from ingressctl.rollouts.verdicts import History
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
 from ingressctl.sources.kserve.inferenceservice.status import revisions
-from ingressctl.sources.kserve.rollouts import (
-    acceptance,
-    model_identity,
-    obstacles,
-    storage,
-    target,
-)
+from ingressctl.sources.kserve.rollouts import model_identity, obstacles, storage, target
+
+if TYPE_CHECKING:
+    from ingressctl.sources.kserve.rollouts import acceptance
+else:
+    acceptance = DeferredModule("ingressctl.sources.kserve.rollouts.acceptance")
 
 
 def check_predictor(before: ServiceScope, after: ServiceScope) -> Iterator[Finding]:

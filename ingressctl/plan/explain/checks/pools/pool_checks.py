@@ -3,20 +3,23 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from typing import TYPE_CHECKING
 
 from ingressctl.api import inference_pools
 from ingressctl.api.refs import Raw, Ref
+from ingressctl.core.deferred import DeferredModule
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.checks import CheckContext
-from ingressctl.plan.explain.checks.pools import (
-    gateway_support,
-    istio_checks,
-    picker_checks,
-    pod_checks,
-    uses,
-)
+from ingressctl.plan.explain.checks.pools import picker_checks, uses
 from ingressctl.providers.gateway_api import implementations
+
+if TYPE_CHECKING:
+    from ingressctl.plan.explain.checks.pools import gateway_support, istio_checks, pod_checks
+else:
+    istio_checks = DeferredModule("ingressctl.plan.explain.checks.pools.istio_checks")
+    pod_checks = DeferredModule("ingressctl.plan.explain.checks.pools.pod_checks")
+    gateway_support = DeferredModule("ingressctl.plan.explain.checks.pools.gateway_support")
 
 
 def check(context: CheckContext) -> Iterator[Finding]:

@@ -1,18 +1,11 @@
-"""Generate the Markdown CLI reference from the command tree.
-
-``python -m ingressctl.cli.reference FILE`` updates the text between the markers in FILE.
-"""
+"""Generate the Markdown CLI reference from the command tree."""
 
 from __future__ import annotations
 
-import sys
-from collections.abc import Iterable, Iterator
-from pathlib import Path
+from collections.abc import Iterator
 from typing import Any, get_args
 
 from ingressctl.cli import help_format, main, options
-
-BEGIN, END = "<!-- reference: begin -->", "<!-- reference: end -->"
 
 
 def render_markdown() -> str:
@@ -34,15 +27,13 @@ def _render_command(name: str, command: Any) -> Iterator[str]:
     yield ""
     help_text = str(command.help or "").replace("\b", "").replace("\f", "")
     short_help, _, details = help_text.partition(help_format.DETAILS)
-    text, _, examples = short_help.partition("Examples:")
+    text = short_help.partition("Examples:")[0]
     yield " ".join(f"{text} {details}".split())
     yield ""
-    yield from _render_examples(examples.strip().splitlines())
     for action in command.actions.values():
         names = ", ".join(f"`{flag}`" for flag in action.flags)
         yield f"`{name} {action.usage}`: {action.summary} {action.text} Flags: {names}."
         yield ""
-        yield from _render_examples(action.examples)
     flags = [item for item in own if item.param_type_name == "option" and "--help" not in item.opts]
     if flags:
         yield from _render_table(flags)
@@ -50,13 +41,6 @@ def _render_command(name: str, command: Any) -> Iterator[str]:
     if shared:
         yield f"Shared flags: {', '.join(shared)}."
         yield ""
-
-
-def _render_examples(commands: Iterable[str]) -> Iterator[str]:
-    yield "```console"
-    yield from (f"$ {line.strip()}" for line in commands)
-    yield "```"
-    yield ""
 
 
 def _render_section(title: str, commands: dict[str, Any]) -> Iterator[str]:
@@ -100,15 +84,3 @@ def _format_description(param: Any) -> str:
     if param.is_flag or default in (None, "", [], ()) or callable(default):
         return text
     return f"{text} Default: {default}."
-
-
-def update_document(readme: str) -> str:
-    """Return the document with the text between the markers regenerated."""
-    before, _, rest = readme.partition(BEGIN)
-    _, _, after = rest.partition(END)
-    return f"{before}{BEGIN}\n\n{render_markdown()}\n{END}{after}"
-
-
-if __name__ == "__main__":
-    target = Path(sys.argv[1])
-    target.write_text(update_document(target.read_text("utf-8")), "utf-8")

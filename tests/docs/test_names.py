@@ -33,6 +33,7 @@ FOREIGN_FLAGS = {
     "--no-hooks",
     "--status-include-resources",
     "--predictor_host",
+    "--predictor_use_ssl",
     "--reset-then-reuse-values",
     "--reuse-values",
     "--show-managed-fields",

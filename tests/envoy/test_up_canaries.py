@@ -1,5 +1,6 @@
 """`up` keeps Knative revisions across edits, and shows where each request went."""
 
+import json
 import re
 import subprocess
 from pathlib import Path
@@ -9,6 +10,7 @@ import pytest
 import yaml
 
 from ingressctl.api.knative.ingresses import CLASS_ANNOTATION, expand_class
+from ingressctl.api.kserve.configmaps import KSERVE_DEFAULTS
 from ingressctl.core.settings import Settings
 from ingressctl.proxy.local.request_log import RequestLog
 from tests import tiers
@@ -51,18 +53,25 @@ async def test_the_guide_reaches_a_standard_mode_canary(tmp_path):
         await up.wait_for_log("weights of iris: iris-predictor 70%, iris-blue-predictor 30%")
 
 
-async def test_a_graph_step_gets_the_canarys_share(tmp_path):
+@pytest.mark.parametrize("has_config", [False, True], ids=["", "KServe's configuration"])
+@pytest.mark.parametrize("manages_workloads", [True, False], ids=["alone", "KServe's router"])
+async def test_a_graph_step_gets_the_share_as_in_a_cluster(tmp_path, manages_workloads, has_config):
     service = yaml.safe_load(FIRST + BLUE.replace("trafficPercent: 0", "trafficPercent: 50"))
     graph = builders.graph("g", {}, "Standard", {"serviceName": "iris"})
     graph["metadata"]["namespace"] = "demo"
-    (file := tmp_path / "iris.yaml").write_text(yaml.safe_dump_all([service, graph]))
-    settings = Settings(provider="envoy", write=frozenset({"routes", "workloads"}), assume="ready")
+    data = {key: json.dumps(dict(KSERVE_DEFAULTS[key])) for key in ("ingress", "router")}
+    metadata = {"name": "inferenceservice-config", "namespace": "kserve"}
+    config = {"apiVersion": "v1", "kind": "ConfigMap", "metadata": metadata, "data": data}
+    objects = [service, graph, *([config] if has_config else [])]
+    (file := tmp_path / "iris.yaml").write_text(yaml.safe_dump_all(objects))
+    write = frozenset({"routes", "workloads"} if manages_workloads else {"routes"})
+    settings = Settings(provider="envoy", write=write, assume="ready")
     async with running(file, settings=settings) as up, aiohttp.ClientSession() as client:
         url, seen = f"http://127.0.0.1:{up.port}/", set()
         for _ in range(40):
             async with client.post(url, headers={"Host": "g-demo.example.com"}, json={}) as reply:
                 seen.add((await reply.json())["service"])
-        assert seen == {"iris-predictor", "iris-blue-predictor"}
+        assert seen == {"iris-predictor", *(["iris-blue-predictor"] if manages_workloads else [])}
         assert (await up.get("iris-incluster.demo"))[0] == 404
 
 

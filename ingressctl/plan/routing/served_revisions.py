@@ -10,19 +10,21 @@ from collections.abc import Iterator, Mapping
 from datetime import datetime
 
 from ingressctl.api.knative import names
-from ingressctl.api.kserve import inferenceservices
+from ingressctl.api.kserve import configmaps, inferenceservices
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, controller_ref, ref_of
 from ingressctl.core.kinds import KNATIVE_CONFIGURATION, KNATIVE_REVISION, KNATIVE_SERVICE
 from ingressctl.core.provider import Provider
 from ingressctl.core.settings import Settings
-from ingressctl.core.snapshot import Snapshot
+from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.plan.manifests import overlay, ownership
 from ingressctl.plan.manifests.overlay import InputObject, Overlay
 from ingressctl.plan.routing import proxy_routes
 from ingressctl.plan.routing.proxy_routes import ServedRoutes
-from ingressctl.plan.simulate import revision_history
+from ingressctl.plan.simulate import config_overrides, revision_history
+from ingressctl.providers.envoy.knative import gateways
 from ingressctl.sources import registry
+from ingressctl.sources.kserve.common import configuration
 
 _HISTORY_KINDS = (KNATIVE_SERVICE, KNATIVE_CONFIGURATION, KNATIVE_REVISION)
 
@@ -36,6 +38,7 @@ def compute_routes(
     providers: Mapping[str, Provider],
 ) -> ServedRoutes:
     """Return the routes of the overlay, with the revisions that `previous` has for its services."""
+    overlaid = _replace_istios_gateway(overlaid, settings)
     first = proxy_routes.compute_routes(overlaid, settings, now=now, providers=providers)
     if previous is None or first.rejections:
         return first
@@ -43,6 +46,21 @@ def compute_routes(
     if continued is overlaid:
         return first
     return proxy_routes.compute_routes(continued, settings, now=now, providers=providers)
+
+
+def _replace_istios_gateway(overlaid: Overlay, settings: Settings) -> Overlay:
+    """Let the local Envoy stand in for Istio's local gateway, so that a canary gets its alias."""
+    reader = Reader(overlaid.snapshot, settings, providers={})
+    ingress = configuration.load_ingress_or_default(reader)
+    stock = configmaps.KSERVE_DEFAULTS["ingress"]["localGatewayService"]
+    if ingress.localGatewayService != stock or ingress.provider.get("Standard") == "envoy":
+        return overlaid
+    setting = f"{configmaps.NAME}.ingress.localGatewayService={gateways.get_local(settings).host}"
+    (config,) = config_overrides.build_documents([setting], overlaid.snapshot, settings)
+    return overlaid.with_inputs(
+        replace(item, obj=config.obj) if item.ref == ref_of(config.obj) else item
+        for item in overlaid.inputs
+    )
 
 
 def build_earlier_version(overlaid: Overlay) -> Overlay:

@@ -54,6 +54,9 @@ def resolve_url(namespace: str, name: str, path: str, reader: Reader) -> str:
     if not address:
         text = f"service {name} is not ready: it has no address yet"
         raise TargetError("ServiceNotReady", text, waits=True)
+    if "workloads" not in reader.settings.write:  # KServe's routers do not move to the alias
+        predictor = inferenceservices.InferenceService(obj).object_name("predictor")
+        address = str(address).replace(f"//{name}-incluster.", f"//{predictor}.")
     return f"{str(address).rstrip('/')}{path or resolve_path(obj, reader)}"
 
 

@@ -66,6 +66,11 @@ def _list_reached(
     """Return the models that answer a tag's request. The predictor's split applies to a call."""
     if tag.call is None:
         return ((model, 100),) if (model := models.find(tag.backend)) else ()
+    if tag.passes_transformer:
+        owners = (tag.service.name, f"{tag.service.name}-predictor")
+        shares = (share for split in splits if split.owner.name in owners for share in split.shares)
+        model = next((share.model for share in shares if share.variant == tag.tag), "")
+        return ((model, 100),) if model else ()
     by_name = {(split.owner.name, split.owner.namespace): split.shares for split in splits}
     name, _, domain = tag.call.host.partition(":")[0].partition(".")
     reached: dict[str, float] = {}

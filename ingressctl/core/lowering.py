@@ -206,6 +206,8 @@ def _name_backends(splits: tuple[WeightedBackend, ...]) -> list[str]:
 
 def _find_blocking_feature(rule: Rule, limits: Limits) -> str:
     """Return an unsupported feature that the rule cannot work without, or ""."""
+    if rule.refusal and not limits.can("refusals"):
+        return "an error response"
     if not limits.can("host-rewrite") and rule.filter(RewriteHost) is not None:
         return "the Host rewrite"
     rewrite = rule.filter(RewritePath)

@@ -45,6 +45,15 @@ COMMAND_HEADER = "X-Ingressctl-Command"
 VARIANT_HEADER = "X-Ingressctl-Variant"
 """The response header that names the stable predictor, canary or tag that served a request."""
 
+REFUSAL_STATUS = 400
+"""The status with which a gateway returns `Rule.refusal`."""
+
+TAG_REFUSAL = "request's tag"
+"""Words that every refusal of a tag has, by which a command tells it from a model's error."""
+
+REFUSAL_HEADER = "X-Ingressctl-Error"
+"""The response header that has `Rule.refusal` if a route cannot set a response's body."""
+
 
 class Host(Value, frozen=True):
     """A host name. A host whose `reach` is "local" never binds to a public gateway.
@@ -294,16 +303,23 @@ class Rule(Value, frozen=True):
     mirrors: tuple[WeightedBackend, ...] = ()
     """Backends that get a copy of `weight` percent of the requests. Their responses are dropped."""
     pinned: bool = False
-    """Whether the rule bypasses a canary split and has one backend, chosen by tag or cookie."""
+    """Whether a tag or cookie decides instead of a canary split. It has at most one backend."""
     tag: str = ""
     """The tag that the rule selects, by host or by header."""
     start_timeout: str = ""
     """The time from the end of the request to the start of the response, as a Go duration. Only
     providers with the trait `has_start_timeout` get one."""
+    refusal: str = ""
+    """The error message that the gateway itself returns. Such a rule has no backends."""
 
     def __post_init__(self) -> None:
         if self.filters and _needs_merging(self.filters):
             force_setattr(self, "filters", _merge_header_filters(self.filters))
+
+    @property
+    def is_sticky(self) -> bool:
+        """Whether a cookie selects the rule's backend."""
+        return self.pinned and not (self.tag or self.refusal)
 
     def filter(self, kind: type[F]) -> F | None:
         """Return the filter of the given type, or None."""

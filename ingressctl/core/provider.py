@@ -47,6 +47,7 @@ Capability = Literal[
     "https-redirect",
     "remove-headers",
     "append-headers",
+    "refusals",
 ]
 
 EXTENDED: frozenset[Capability] = frozenset(
@@ -57,7 +58,10 @@ EXTENDED: frozenset[Capability] = frozenset(
 HEADER_EDITS: frozenset[Capability] = frozenset({"remove-headers", "append-headers"})
 """The capabilities for `SetHeaders.remove` and `SetHeaders.add`."""
 
-BASIC: frozenset[Capability] = frozenset(get_args(Capability)) - EXTENDED - HEADER_EDITS
+REFUSALS: frozenset[Capability] = frozenset({"refusals"})
+"""The capability for `Rule.refusal`."""
+
+BASIC: frozenset[Capability] = frozenset(get_args(Capability)) - EXTENDED - HEADER_EDITS - REFUSALS
 """The capabilities of most gateways. A provider subtracts those it lacks.
 
 No released set ever grows, because a plugin would then claim a feature that it cannot know.

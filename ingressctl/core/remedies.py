@@ -117,10 +117,6 @@ REDIRECT_TO_HTTPS = Remedy(
 REQUIRE_CREDENTIALS = Remedy(
     "add ingressctl.dev/api-keys or ingressctl.dev/jwt to the graph", _has_extensions
 )
-SPLIT_IN_CLUSTER = Remedy(
-    'add the annotation ingressctl.dev/split-in-cluster: "true"',
-    lambda controller: controller.routes.splits_in_cluster_calls,
-)
 GET_VIRTUAL_SERVICE = Remedy(
     'for a VirtualService, set provider to {"Standard": "istio"} in the ingress key of '
     "inferenceservice-config",

@@ -162,6 +162,8 @@ class TableRule(Value, frozen=True):
     """The policy or default that sets `timeout`, if the rule does not."""
     guard: Ref | None = None
     """The Ingress whose annotations keep anonymous clients from the rule."""
+    direct_text: str = ""
+    """The message that comes with `direct_status`."""
 
     @property
     def status(self) -> int:

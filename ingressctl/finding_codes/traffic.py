@@ -295,6 +295,43 @@ Fix: Send the header `Knative-Serving-Tag` to the service's own host, or shorten
 service or the canary.
 """
 
+TAG_NOT_FORWARDED = define(
+    "IC3223",
+    "warning",
+    "tag header is not forwarded",
+    "the header {header} cannot select a version of {target} through the {caller}",
+    "{remedy}; or call the tag's host",
+)
+"""Cause: A transformer and a graph's router make their own request to the predictor, and leave out
+the tag header unless they are told to forward it. Where ingressctl writes the route, it refuses a
+tagged request and names the tag's host. A graph that has no such route ignores the tag. The level
+is info for a transformer that does not declare the header.
+
+Example: The transformer declares the header, but calls a host at which no route reads it.
+
+```yaml
+apiVersion: serving.kserve.io/v1beta1
+kind: InferenceService
+metadata:
+  name: iris
+  annotations:
+    serving.kserve.io/deploymentMode: Knative
+    serving.kserve.io/enable-tag-routing: "true"
+spec:
+  predictor:
+    canaryTrafficPercent: 0
+    model: {modelFormat: {name: sklearn}, storageUri: gs://models/iris/2}
+  transformer:
+    containers:
+      - name: kserve-container
+        image: example.org/iris-features:1
+        env: [{name: PROPAGATE_HEADERS, value: Knative-Serving-Tag}]
+```
+
+Fix: Make the edits that the finding names. The guide to tag routing has a transformer that forwards
+the header.
+"""
+
 CANARIES_BYPASSED_IN_CLUSTER = define(
     "IC3230",
     "warning",

@@ -21,6 +21,7 @@ CAPABILITIES: Mapping[str, str] = {
     "regex-rewrite": "regex rewrites",
     "header-match": "header matches (gRPC alongside REST, tag header)",
     "response-headers": "response headers (variant name, sticky cookie)",
+    "refusals": "error responses (a tag that cannot be served)",
     "cors": "CORS",
     "https-redirect": "redirect to HTTPS",
     "mirror": "shadow traffic",

@@ -22,6 +22,7 @@ from ingressctl.core.provider import (
     validate_prediction,
 )
 from ingressctl.core.results.outcome import PRUNE_PUBLIC, Outcome
+from ingressctl.core.routing import alias_service
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.interface import Reconcile
 from ingressctl.core.source.write_policy import Translator, WritePolicy
@@ -146,9 +147,9 @@ def _emit(outcome: Outcome, policy: WritePolicy, reader: Reader) -> ProviderOutp
     provider = reader.providers[outcome.provider]
     if outcome.alias_provider in ("", outcome.provider):
         return provider.emit(outcome.routes, reads=reader)
-    aliases = tuple(route for route in outcome.routes if route.alias)
+    aliases = tuple(filter(alias_service.is_dedicated, outcome.routes))
     local = reader.providers[outcome.alias_provider].emit(aliases, reads=reader)
-    others = tuple(route for route in outcome.routes if not route.alias)
+    others = tuple(route for route in outcome.routes if route not in aliases)
     main = provider.emit(others, reads=reader) if others else ProviderOutput(local.owner)
     if main.failure:
         return main

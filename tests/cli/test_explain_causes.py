@@ -102,7 +102,7 @@ def test_a_tag_needs_the_annotation_and_a_known_name(explain, mode, provider, is
     unknown = ask("green", TAGS)
     assert "growth/churn has no tag 'green'" in unknown
     assert tag in unknown.partition("use one of its tags: ")[2]
-    assert ("is ignored" in unknown) == is_header
+    assert ("is refused" in unknown) == is_header
     valid = ask(tag, TAGS)
     assert "has no tag" not in valid
     lacks_headers = provider in ("ingress", "openshift")
@@ -132,7 +132,7 @@ def test_prev_of_a_first_revision_names_the_baseline(explain, flags):
     objects = [service("Knative", annotations=TAGS, predictor=predictor)]
     by_host = explain("prev-churn-predictor.growth.example.com", objects, *flags)
     by_header = explain(KNATIVE, objects, *flags, "-H", "Knative-Serving-Tag: prev")
-    assert ("is ignored" in by_header) == (not flags)
+    assert ("is refused" in by_header) == (not flags)
     for out in (by_host, by_header):
         assert "no earlier revision is known" in out
         assert "pass --against" in out
@@ -159,7 +159,7 @@ def explain_canary(tmp_path):
 @pytest.mark.parametrize(
     ("host", "flags", "cause"),
     [
-        ("churn", ("-H", "Knative-Serving-Tag: prev"), "it selects a revision of the transformer"),
+        ("churn", ("-H", "Knative-Serving-Tag: prev"), "would not pass it to the predictor"),
         ("prev-churn-transformer", (), "the host selects a revision of the transformer"),
         ("prev-churn", (), "is served at prev-churn-predictor"),
     ],
@@ -173,9 +173,9 @@ def test_a_tag_of_the_predictor_is_not_one_of_the_transformer(explain_canary, ho
 @pytest.mark.parametrize(
     ("provider", "is_split", "cause"),
     [
-        ("istio", "false", "calls the stable predictor directly and never a canary"),
-        ("ingress", "false", "calls the stable predictor directly and never a canary"),
-        ("istio", "true", "applies only if the transformer passes the header on"),
+        ("istio", "false", "also remove the annotation ingressctl.dev/split-in-cluster"),
+        ("ingress", "false", "is ignored: the request goes to the transformer"),
+        ("istio", "true", "with the variable PROPAGATE_HEADERS=Knative-Serving-Tag"),
     ],
 )
 def test_a_standard_mode_tag_stops_at_the_transformer(explain, provider, is_split, cause):
@@ -259,7 +259,7 @@ def test_a_canary_without_a_ready_pod_is_named(explain, provider):
     assert cause in by_host
     assert "ingressctl describe isvc/churn -n growth" in by_host
     by_header = explain(STANDARD, objects, *flags, "-H", "Knative-Serving-Tag: blue")
-    assert f"is ignored: {cause}" in by_header
+    assert f"is {'ignored' if provider == 'ingress' else 'refused'}: {cause}" in by_header
     assert f"{cause}, so the stable predictor gets its 20%" in explain(STANDARD, objects, *flags)
 
 

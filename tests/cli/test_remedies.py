@@ -39,7 +39,6 @@ EDITS = {
     remedies.SET_PATH_HOSTS: {"ingress": {"pathTemplateHosts": ["models.test"]}},
     remedies.GET_VIRTUAL_SERVICE: {"ingress": {"provider": {"Standard": "istio"}}},
     remedies.REQUIRE_CREDENTIALS: {"annotations": {"ingressctl.dev/api-keys": "iris-keys"}},
-    remedies.SPLIT_IN_CLUSTER: {"annotations": {keys.SPLIT_IN_CLUSTER: "true"}},
 }
 """What a user who follows each remedy writes."""
 

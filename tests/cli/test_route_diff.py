@@ -107,11 +107,18 @@ def test_a_loss_of_authentication_is_shown_as_a_harm(preview):
     assert re.search(r"(?m)^  ! iris-ns\.example\.com +loses authentication", out), out
 
 
-def test_a_removed_rule_names_the_backend_that_takes_over(preview):
+def test_a_promoted_tag_stops_answering_by_header_and_by_host(preview):
     before, after = build_change("promotion", "Standard")
     lines = list_route_lines(preview([before], [after]).out)
-    assert lines[0] == "  - blue-iris-predictor-ns.example.com   stops answering"
-    assert "    - Knative-Serving-Tag: blue   now goes to iris-predictor" in lines
+    assert lines[0] == "  - iris-ns.example.com Knative-Serving-Tag: blue   stops answering"
+    assert "  - blue-iris-predictor-ns.example.com   stops answering" in lines
+
+
+def test_a_removed_rule_names_the_backend_that_takes_over(preview):
+    lines = list_route_lines(preview([tagged(service(canary=10))], [service(canary=0)]).out)
+    assert any(
+        re.match(r" +- Knative-Serving-Tag: blue +now goes to iris-pre", line) for line in lines
+    )
 
 
 def test_harm_comes_first_even_if_the_list_is_cut(preview, monkeypatch):
@@ -181,12 +188,12 @@ def test_grpc_twins_are_shown_only_if_they_change_alone(preview):
 
 
 def test_the_route_map_marks_only_the_hosts_of_a_finding(preview):
-    before, after = build_change("promotion", "Standard")
+    before, after = tagged(service(canary=10)), service(canary=10)
     page = preview([before], [after], "-o", "html").out
     rows = json.loads(re.search(r'id="data"[^>]*>(.*?)</script>', page, re.DOTALL)[1])["rows"]
     marked = {row["host"] for row in rows if any("IC3501" in note for note in row["notes"])}
-    assert marked == {"blue-iris-predictor-ns.example.com"}
-    assert len(rows) > 1
+    assert marked == {f"{tag}-iris-predictor-ns.example.com" for tag in ("blue", "stable")}
+    assert len(rows) > 2
 
 
 @pytest.mark.parametrize(

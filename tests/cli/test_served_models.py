@@ -342,4 +342,4 @@ def test_the_route_map_names_a_header_match_as_a_header(tmp_path):
     command = ("get", "routes", "--provider", "istio", "-o", "html")
     rows = read_page(run_offline(tmp_path, in_mode("Standard", service()), *command))["rows"]
     matches = {match for row in rows for rule in row["rules"] for match in rule["matches"]}
-    assert matches == {"/*", "Knative-Serving-Tag: stable"}
+    assert matches == {"/*", "Knative-Serving-Tag: stable", "Knative-Serving-Tag: ~.+"}

@@ -16,6 +16,9 @@ from tests.simulator.pods import NEVER
 PREDICT = "/v1/models/m:predict"
 MAX_HOPS = 12
 CLOSED_PORT = 502
+TAG_HEADER = "knative-serving-tag"
+FORWARDING = "forwarding"
+"""A transformer whose version starts like this copies the tag header. The others drop it."""
 
 
 class Answer(NamedTuple):
@@ -104,7 +107,8 @@ class Network:
         if access and access.requires_credentials and not message.has_key:
             return message.fail(401, "no key")
         if hop.rule.status or message.hops > MAX_HOPS:
-            return message.fail(hop.rule.status or 508, f"from {hop.rule.source}")
+            text = hop.rule.direct_text or f"from {hop.rule.source}"
+            return message.fail(hop.rule.status or 508, text)
         answers = []
         for index, (split, share) in enumerate(hop.rule.shares()):
             sent = hop.for_backend(index)
@@ -181,7 +185,9 @@ class Network:
         if not program.calls:
             return [Answer(message.share, 200, program.version, deployment)]
         answers = []
+        copied = (TAG_HEADER,) if program.version.startswith(FORWARDING) else ()
+        headers = {name: text for name, text in message.headers.items() if name in copied}
         for host in program.calls:
-            call = _Message(host, PREDICT, {}, False, message.share, message.hops + 1)
+            call = _Message(host, PREDICT, headers, False, message.share, message.hops + 1)
             answers += self._enter_service(parse_service(host, deployment.namespace), 80, call)
         return [answer._replace(caller=answer.caller or deployment) for answer in answers]

@@ -14,6 +14,7 @@ from typing import Any
 import msgspec
 import yaml
 
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, ref_of
 from ingressctl.core.model import Route
 from ingressctl.core.settings import Settings
@@ -58,7 +59,16 @@ def _simulate(case: Raw) -> tuple[Route, ...]:
     [step] = (step for step in result.steps if step.ref == ref)
     if not step.outcome.routes:
         raise ValueError(f"{MANIFESTS}: {case['name']} has no routes: {step.findings}")
-    return step.outcome.routes
+    return tuple(map(_drop_refusals, step.outcome.routes))
+
+
+def _drop_refusals(route: Route) -> Route:
+    """Only a provider that declares the capability gets them, and they have a case of their own."""
+    groups = (
+        replace(group, rules=tuple(rule for rule in group.rules if not rule.refusal))
+        for group in route.groups
+    )
+    return route.with_groups(tuple(groups))
 
 
 def _iter_config_maps(case: Raw) -> Iterator[Raw]:

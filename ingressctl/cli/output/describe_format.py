@@ -271,6 +271,7 @@ def tag_to_json(item: tag_routes.TagRoute) -> dict[str, Any]:
         "clusterLocal": item.is_local,
         "command": item.format_command(),
         **({"via": item.call.component} if item.call else {}),
+        **({"passesTransformer": True} if item.passes_transformer else {}),
         **({"bypassesTransformer": True} if item.bypasses_transformer else {}),
         **({"models": dict(item.models)} if item.models and item.effect else {}),
     }

@@ -13,9 +13,9 @@ _ACME = (Match(PathMatch("prefix", ACME_PATH)),)
 
 def outrank_sticky_rules(rules: tuple[Rule, ...]) -> tuple[Rule, ...]:
     """Give tag rules a match with one more header, so that a tag wins over a sticky cookie."""
-    if not any(rule.pinned and not rule.tag for rule in rules):
+    if not any(rule.is_sticky for rule in rules):
         return rules
-    return tuple(_add_cookie_matches(rule) if rule.tag else rule for rule in rules)
+    return tuple(_add_cookie_matches(rule) if rule.tag or rule.refusal else rule for rule in rules)
 
 
 def _add_cookie_matches(rule: Rule) -> Rule:

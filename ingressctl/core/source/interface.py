@@ -222,6 +222,8 @@ class Commands(Record, kw_only=True):
     """Returns the path at which a component serves each request format, such as "v2"."""
     get_sample_request: Callable[[Raw, SimulationView], tuple[str, str]] | None = None
     """Returns the path ("" for no sample) and gRPC method to suggest. The default path is "/"."""
+    list_direct_routes: Callable[[Raw, Reader], tuple[Route, ...]] | None = None
+    """Describes how pods reach the tags without a gateway. No provider gets these routes."""
     find_stock_server: Callable[[Raw, Reader], StockServer | None] | None = None
     """Returns the predictor's server, if `probe` can judge its responses."""
     edit_canaries: canary_edits.EditCanaries | None = None

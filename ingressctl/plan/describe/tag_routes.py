@@ -47,6 +47,14 @@ class TagRoute(Record):
     bypasses_transformer: bool = False
     models: tuple[tuple[str, float], ...] = ()
     """The models that answer, each with its percentage, if they are known."""
+    is_direct: bool = False
+    """Whether the host is a Service's own, so that the request passes no gateway."""
+
+    @property
+    def passes_transformer(self) -> bool:
+        """Whether the tag selects the predictor through a transformer that forwards it."""
+        is_forwarded = bool(self.header and self.call and self.call.tag_header)
+        return is_forwarded and self.source == self.service and not self.backend.response_headers
 
     @property
     def effect(self) -> str:
@@ -59,6 +67,8 @@ class TagRoute(Record):
             return f"bypasses the transformer{target}; send the predictor's input"
         if self.call is None:
             return ""
+        if self.passes_transformer:
+            return f"passes the transformer and reaches {models or 'the predictor with this tag'}"
         caller = f"selects only the {self.call.component}, whose calls"
         if is_split:
             return f"{caller} are split by weight: {models}"
@@ -139,6 +149,9 @@ def _list_tags(
     status = result.outcome.status if result else obj.get("status")
     url = urlsplit(str((status or {}).get("url") or ""))
     get_sample = registry.BY_KIND[ref.group_kind].commands.get_sample_request
+    list_direct = registry.BY_KIND[ref.group_kind].commands.list_direct_routes
+    if result and list_direct:
+        routes += list_direct({**obj, "status": status or {}}, reader)
     for (tag, header, source), (group, rule) in sorted(_select_rules(routes, url.netloc).items()):
         if header and source == ref and result and not _matches_headers(result, reader):
             continue
@@ -156,6 +169,7 @@ def _list_tags(
             scheme="https" if url.scheme == "https" and not is_local else "http",
             path=(url.path.rstrip("/") if host.name == url.netloc else "") + path,
             grpc_method=method,
+            is_direct=source == ref and result is not None and not group.entries,
         )
         route = _add_component(route, obj, reader)
         yield _use_public_url(route, status or {}, reader) if is_local else route
@@ -224,11 +238,12 @@ def _select_rules(
 ) -> Mapping[tuple[str, str, Ref], tuple[HostGroup, Rule]]:
     """Pick one rule by tag, header and source, preferring the main host and then public ones."""
 
-    def rank(group: HostGroup) -> tuple[bool, bool, bool]:
+    def rank(group: HostGroup) -> tuple[bool, ...]:
         return (
             all(host.name != main_host for host in group.hosts),
             all(host.reach == "local" for host in group.hosts),
             all(host.origin == "shared" for host in group.hosts),
+            bool(group.entries),  # a private transformer's Service is preferred to the alias
         )
 
     groups = ((route, group) for route in routes for group in route.groups if not group.dead)

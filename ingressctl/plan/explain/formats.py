@@ -113,7 +113,8 @@ def _format_hop(attempt: Attempt, hop: Hop) -> Iterator[str]:
     for backend, share in attempt.mirrors:
         yield f"mirror   {_format_percent(share)} to {backend}; its responses are dropped"
     if rule.status:
-        yield f"returns  {rule.status}"
+        text = " ".join(rule.direct_text.split())
+        yield f"returns  {rule.status}: {text}" if text else f"returns  {rule.status}"
         if hop.location:
             yield f"location {hop.location}"
     elif attempt.limit is not None:

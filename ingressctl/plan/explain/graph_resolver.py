@@ -27,7 +27,7 @@ from ingressctl.plan.routing import cluster_dns, component_calls
 from ingressctl.plan.routing.component_calls import Call
 from ingressctl.sources.kserve.common import configuration
 from ingressctl.sources.kserve.inferencegraph import router_pod, targets, view
-from ingressctl.sources.kserve.inferenceservice import in_cluster
+from ingressctl.sources.kserve.inferenceservice import graph_tags, in_cluster, tags
 
 _REVISION = re.compile(r"-\d{5}(-private)?$")
 _KSERVE_STEP_FIELDS = (
@@ -109,9 +109,11 @@ def list_canary_calls(backend: Service, reader: Reader) -> Iterator[tuple[Call, 
     if graph is None or (spec := inferencegraphs.parse_lenient(graph)) is None:
         return
     with suppress(configmaps.ConfigError):  # has its own finding
+        lost = {item.service for item in graph_tags.find_lost(spec, backend.namespace, reader)}
         for url in list_urls(targets.resolve(ref_of(graph), spec, reader).spec):
             host = urls.get_host(url)
             if host and (call := _find_call(graph, host, reader)):
+                call = replace(call, tag_header="") if call.service in lost else call
                 yield call, urls.parse(url).path or "/"
 
 
@@ -126,9 +128,8 @@ def _find_call(graph: Raw, host: str, reader: Reader) -> Call | None:
     if called.name not in (service.object_name("predictor"), in_cluster.get_route_name(service)):
         return component_calls.find(Service(called.namespace, called.name), reader)
     metadata = labels_of(graph), annotations_of(graph)
-    return Call(
-        service.ref, "router", host, in_cluster.applies_mesh_routes(service, *metadata, reader)
-    )
+    is_meshed = in_cluster.applies_mesh_routes(service, *metadata, reader)
+    return Call(service.ref, "router", host, is_meshed, tags.read_header(service).lower())
 
 
 def _drop_extensions(spec: Spec) -> Spec:

@@ -134,18 +134,23 @@ class Tracer:
 
     def trace_calls(self, explanation: Explanation) -> tuple[CallTrace, ...]:
         """Trace the call of each transformer, explainer or router that a request reaches."""
-        paths: dict[component_calls.Call, str] = {}
+        requests: dict[component_calls.Call, Request] = {}
         for leaf in explanation.leaves:
-            is_reached = leaf.share and not leaf.status
-            call = leaf.service and component_calls.find(leaf.service, self.tables.reader)
-            if is_reached and call:
-                paths.setdefault(call, leaf.hops[-1].path)
-            elif is_reached and leaf.service:
-                paths.update(graph_resolver.list_canary_calls(leaf.service, self.tables.reader))
-        return tuple(CallTrace(call, self._trace_call(call, path)) for call, path in paths.items())
+            if not (leaf.share and leaf.service) or leaf.status:
+                continue
+            own, hop = component_calls.find(leaf.service, self.tables.reader), leaf.hops[-1]
+            steps = graph_resolver.list_canary_calls(leaf.service, self.tables.reader)
+            for call, path in ((own, hop.path),) if own else steps:
+                tag = hop.headers.get(call.tag_header)
+                request = component_calls.build_request(call, path, self.topology)
+                requests.setdefault(
+                    call, replace(request, headers={call.tag_header: tag}) if tag else request
+                )
+        return tuple(
+            CallTrace(call, self._trace_call(call, item)) for call, item in requests.items()
+        )
 
-    def _trace_call(self, call: component_calls.Call, path: str) -> Attempt | None:
-        request = component_calls.build_request(call, path, self.topology)
+    def _trace_call(self, call: component_calls.Call, request: Request) -> Attempt | None:
         is_mesh = request.entry == gateway_topology.MESH
         no_routes = Table(cluster_dns.PROVIDER, ()) if is_mesh and not call.may_use_mesh else None
         step = self._walker.walk(request, no_routes)

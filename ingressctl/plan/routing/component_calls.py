@@ -1,7 +1,7 @@
 """Find the call with which a transformer or an explainer passes a request on to the predictor.
 
 No route describes that call. The component makes a new request to its `--predictor_host`, without
-the client's headers, so a tag that selected the component does not select the predictor.
+the client's headers, unless a transformer declares that it forwards the tag header.
 """
 
 from __future__ import annotations
@@ -22,7 +22,7 @@ from ingressctl.core.table import Request
 from ingressctl.plan.routing import cluster_dns
 from ingressctl.plan.routing.gateway_topology import MESH, GatewayTopology
 from ingressctl.sources.kserve.common import servers
-from ingressctl.sources.kserve.inferenceservice import in_cluster
+from ingressctl.sources.kserve.inferenceservice import in_cluster, tag_forwarding, tags
 from ingressctl.sources.kserve.inferenceservice.workloads import callers
 
 _CALLER_NAME = re.compile(r"(.+)-(transformer|explainer)(?:-default)?(?:-\d+)?")
@@ -37,6 +37,8 @@ class Call(Record):
     host: str
     """The value of --predictor_host, which may have a port."""
     may_use_mesh: bool
+    tag_header: str = ""
+    """The tag header in lower case, if the component copies it into the call."""
 
 
 def find(backend: Target, reader: Reader) -> Call | None:
@@ -58,11 +60,13 @@ def find_for_component(service: InferenceService, component: str, reader: Reader
     containers = get_list(get_mapping(service.raw, "spec", component), "containers")
     written = servers.get_flag(get_mapping(containers[0]), "predictor_host") if containers else ""
     host = written.strip("\"'").rpartition("://")[2].partition("/")[0].lower()
+    is_forwarding = component == "transformer" and tag_forwarding.is_declared(service)
     return Call(
         service.ref,
         component,
         host or _get_default_host(service, component, reader),
         may_use_mesh=_has_proxy(service, component, reader),
+        tag_header=tags.read_header(service).lower() if is_forwarding else "",
     )
 
 

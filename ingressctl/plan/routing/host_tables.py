@@ -16,7 +16,16 @@ from ingressctl.api.formats import urls
 from ingressctl.api.kserve import configmaps, inferencegraphs, inferenceservices
 from ingressctl.api.model_host import lists_models
 from ingressctl.api.records import replace
-from ingressctl.api.refs import Raw, Ref, controller_of, controller_ref, group_of, kind_of, ref_of
+from ingressctl.api.refs import (
+    Raw,
+    Ref,
+    annotations_of,
+    controller_of,
+    controller_ref,
+    group_of,
+    kind_of,
+    ref_of,
+)
 from ingressctl.core.kinds import KNATIVE_INGRESS, KNATIVE_SERVICE
 from ingressctl.core.provider import list_route_kinds
 from ingressctl.core.results.outcome import Finding
@@ -233,6 +242,14 @@ def relevant(
         or ref.name in referenced
         or (is_for_models and lists_models(world.get(ref) or {}))
     )
+    # Which tags a service refuses depends on the other steps of the graphs that call it.
+    tagged = {
+        ref
+        for ref in kept
+        if inferenceservices.TAG_ANNOTATION in annotations_of(world.get(ref) or {})
+    }
+    if tagged and request.headers:
+        kept |= {ref for ref in candidates if tagged & _find_graph_targets((ref,), world)}
     return kept | (candidates & _find_graph_targets(kept, world))
 
 

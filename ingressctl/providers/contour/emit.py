@@ -11,6 +11,7 @@ from ingressctl.api.formats.mappings import omit_empty
 from ingressctl.api.records import replace
 from ingressctl.core import cors, emitting
 from ingressctl.core.model import (
+    REFUSAL_STATUS,
     Cors,
     Host,
     HostGroup,
@@ -102,16 +103,17 @@ def _build_routes(rule: Rule, reader: Reader, *, is_insecure: bool) -> Iterator[
     if mirrors := lowering.list_mirrors(rule):
         services.append({**_build_service(mirrors[0], reader), "mirror": True})
     timeout = NO_TIMEOUT if rule.timeout in ("", "0s") else rule.timeout
+    action: dict[str, Any] = {
+        "services": services,
+        "requestHeadersPolicy": _build_request_policy(rule),
+        "timeoutPolicy": {"response": timeout, "idle": NO_TIMEOUT},
+        "enableWebsockets": True,
+    }
+    if rule.refusal:
+        action = {"directResponsePolicy": {"statusCode": REFUSAL_STATUS, "body": rule.refusal}}
     for match in rule.matches:
         for alternative in conditions.build(match):
-            yield omit_empty(
-                conditions=alternative,
-                services=services,
-                requestHeadersPolicy=_build_request_policy(rule),
-                timeoutPolicy={"response": timeout, "idle": NO_TIMEOUT},
-                enableWebsockets=True,
-                permitInsecure=is_insecure,
-            )
+            yield omit_empty(conditions=alternative, **action, permitInsecure=is_insecure)
 
 
 def _build_request_policy(rule: Rule) -> dict[str, Any]:

@@ -19,6 +19,7 @@ from ingressctl.core.provider import (
     BASIC,
     EXTENDED,
     HEADER_EDITS,
+    REFUSALS,
     Capability,
     ProviderOutput,
     Readiness,
@@ -65,7 +66,7 @@ class Contour(Extensions):
         check_requires=HTTP_PROXY,
         route_certificates=True,
     )
-    capabilities: frozenset[Capability] = (BASIC | EXTENDED | HEADER_EDITS) - {
+    capabilities: frozenset[Capability] = (BASIC | EXTENDED | HEADER_EDITS | REFUSALS) - {
         "path-rewrite",
         "regex-rewrite",
         "external-target",

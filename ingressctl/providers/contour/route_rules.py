@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
+from ingressctl.api.formats.mappings import get_text
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref
 from ingressctl.core import naming, presence
@@ -55,6 +56,7 @@ def read(route: Raw, name: str, source: Ref, inherited: Sequence[Raw], reader: R
         timeout=_read_timeout(route),
         retries=_read_retries(route),
         direct_status=int((route.get("directResponsePolicy") or {}).get("statusCode") or 0),
+        direct_text=get_text(route, "directResponsePolicy", "body"),
         note=", ".join((*notes, *(field for field in _NOT_EVALUATED if route.get(field)))),
         mirrors=tuple(_read_mirror(item, source.namespace) for item in found if item.get("mirror")),
         backend_filters=backend_filters if any(backend_filters) else (),

@@ -28,6 +28,7 @@ _CANARY = model.WeightedBackend(model.Service("models", "canary"), 80, role="can
 _DEFAULT = Rule("predict", (_STABLE,))
 _PRIVATE = Host(PRIVATE_HOST, reach="local", origin="internal")
 _EXPLAIN = PathMatch("regex", r"^/iris(/v1/[\w-]+:explain)$")
+_ANY_TAG = HeaderMatch("x-tag", "regex", ".+")
 _MODEL_HEADER = {"backends": {STABLE: 100}, "host": HOST, "path": "/", "header x-model": "iris"}
 _PREFLIGHT = {"origin": "https://app.example.com", "access-control-request-method": "POST"}
 
@@ -309,6 +310,15 @@ _BACKENDS = (
 
 _UNREPORTED = (
     # A source asks for the capability first, and reports the loss itself.
+    Case(
+        "refusal",
+        ("header-match", "refusals"),
+        _route(
+            Rule("refused", (), (Match(headers=(_ANY_TAG,)),), refusal="No such tag."), _DEFAULT
+        ),
+        (_expect("/", headers={"x-tag": "red"}, backends=None), _expect("/", STABLE)),
+        written=("no such tag.",),
+    ),
     Case(
         "mirror",
         ("mirror",),

@@ -20,6 +20,7 @@ from ingressctl.core.provider import (
     BASIC,
     EXTENDED,
     HEADER_EDITS,
+    REFUSALS,
     Capability,
     ProviderOutput,
     Readiness,
@@ -59,7 +60,7 @@ class Envoy(Extensions):
         has_model_host=True,
         enforces_access=True,
     )
-    capabilities: frozenset[Capability] = (BASIC | EXTENDED | HEADER_EDITS) - {"mesh"}
+    capabilities: frozenset[Capability] = (BASIC | EXTENDED | HEADER_EDITS | REFUSALS) - {"mesh"}
 
     def emit(self, routes: tuple[Route, ...], *, reads: Reader) -> ProviderOutput:
         """Pass the routes through. xDS resources are built in `merge`."""

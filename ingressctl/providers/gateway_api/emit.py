@@ -13,11 +13,13 @@ from ingressctl.api.formats.mappings import omit_empty
 from ingressctl.api.refs import Raw
 from ingressctl.core import emitting
 from ingressctl.core.model import (
+    REFUSAL_HEADER,
     External,
     GatewayRef,
     HeaderMatch,
     HostGroup,
     Match,
+    Pairs,
     Redirect,
     RewriteHost,
     RewritePath,
@@ -87,7 +89,9 @@ def _build_rule(rule: Rule, namespace: str, regex_paths: bool) -> dict[str, Any]
         "filters": _build_filters(rule),
         "backendRefs": [_build_backend_ref(split, namespace) for split in rule.splits],
     }
-    if rule.pinned:  # more gateways support filters on a rule than on a backend
+    if rule.refusal:  # the API has no direct response, but a rule without backends returns 500
+        body["filters"].append(_build_response_filter(((REFUSAL_HEADER, rule.refusal),)))
+    elif rule.pinned:  # more gateways support filters on a rule than on a backend
         body["filters"] += body["backendRefs"][0].pop("filters", ())
     for mirror in rule.mirrors:
         body["filters"].append(_build_mirror_filter(mirror, namespace))
@@ -167,14 +171,14 @@ def _build_backend_ref(split: WeightedBackend, namespace: str) -> dict[str, Any]
     if split.weight is not None:
         body["weight"] = split.weight
     if split.response_headers or split.cookie:
-        body["filters"] = [_build_response_filter(split)]
+        body["filters"] = [_build_response_filter(split.response_headers, split.cookie)]
     return body
 
 
-def _build_response_filter(split: WeightedBackend) -> dict[str, Any]:
+def _build_response_filter(headers: Pairs, cookie: str = "") -> dict[str, Any]:
     modifier = omit_empty(
-        set=[{"name": name, "value": value} for name, value in split.response_headers],
-        add=split.cookie and [{"name": "Set-Cookie", "value": split.cookie}],
+        set=[{"name": name, "value": value} for name, value in headers],
+        add=cookie and [{"name": "Set-Cookie", "value": cookie}],
     )
     return {"type": "ResponseHeaderModifier", "responseHeaderModifier": modifier}
 

@@ -18,6 +18,7 @@ from ingressctl.core.provider import (
     BASIC,
     EXTENDED,
     HEADER_EDITS,
+    REFUSALS,
     Capability,
     ProviderOutput,
     Readiness,
@@ -73,7 +74,7 @@ class GatewayAPI(Extensions):
         in_cluster_split="mesh",
         extra_route_kinds=(GRPC_ROUTE,),
     )
-    capabilities: frozenset[Capability] = (BASIC | EXTENDED | HEADER_EDITS) - {
+    capabilities: frozenset[Capability] = (BASIC | EXTENDED | HEADER_EDITS | REFUSALS) - {
         "regex-rewrite",
         "retries-off",
         "mesh",
@@ -181,7 +182,7 @@ def _drop_sticky_rules(route: Route, reader: Reader) -> tuple[Route, tuple[Findi
     groups: list[HostGroup] = []
     findings: list[Finding] = []
     for group in route.groups:
-        kept = tuple(rule for rule in group.rules if rule.tag or not rule.pinned)
+        kept = tuple(rule for rule in group.rules if not rule.is_sticky)
         served_by = GENERIC if kept == group.rules else _load_implementation(group, reader)
         if served_by.lacks_backend_responses:
             losses = {"sticky canaries": "select the variant with a tag instead"}

@@ -54,8 +54,9 @@ class HttpRouteFormat(RouteFormat):
                 yield Backend(service, weight, (*_iter_headers(rule), *_iter_headers(item)), hosts)
 
     def is_pinned(self, rule: Raw) -> bool:
-        """Return whether the rule sets the variant header itself. A split sets it per backend."""
-        return any(name == VARIANT_HEADER for name, _ in _iter_set(rule, "responseHeaderModifier"))
+        """A pinned rule has no backend, or sets the variant header. A split sets it per backend."""
+        names = (name for name, _ in _iter_set(rule, "responseHeaderModifier"))
+        return not rule.get("backendRefs") or VARIANT_HEADER in names
 
     def is_status_current(self, obj: Raw) -> bool | None:
         """Read the status of each current parent. That of a former one is never updated."""

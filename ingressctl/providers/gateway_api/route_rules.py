@@ -6,9 +6,11 @@ import re
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 
+from ingressctl.api.formats.mappings import list_items
 from ingressctl.api.refs import Raw, ref_of
 from ingressctl.core.kinds import GRPC_ROUTE
 from ingressctl.core.model import (
+    REFUSAL_HEADER,
     External,
     Filter,
     HeaderMatch,
@@ -71,6 +73,7 @@ def read(
                 filters=tuple(_adapt_to_istio(filters, match)) if is_istio else filters,
                 timeout=str(timeouts.get("request") or timeouts.get("backendRequest") or ""),
                 direct_status=0 if served else backends.INVALID_BACKEND_STATUS,
+                direct_text="" if served else _read_refusal(rule),
                 refused=refused,
                 note=", ".join(_iter_unevaluated_features(rule, splits, reader)),
                 mirrors=tuple(backends.read_mirrors(rule, ref, reader=reader)),
@@ -78,6 +81,14 @@ def read(
                 derives_port=True,
                 cors_origins=cors.read_origins(rule),
             )
+
+
+def _read_refusal(rule: Raw) -> str:
+    modifiers = (item.get("responseHeaderModifier") for item in list_items(rule, "filters"))
+    headers = (header for modifier in modifiers for header in list_items(modifier, "set"))
+    return next(
+        (str(item.get("value")) for item in headers if item.get("name") == REFUSAL_HEADER), ""
+    )
 
 
 def _adapt_to_istio(filters: tuple[Filter, ...], match: TableMatch) -> Iterator[Filter]:

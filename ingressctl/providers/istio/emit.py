@@ -21,6 +21,7 @@ from ingressctl.core import cors, emitting
 from ingressctl.core.model import (
     ACME_PATH,
     ANY,
+    REFUSAL_STATUS,
     Cors,
     External,
     GatewayRef,
@@ -154,12 +155,18 @@ def format_gateway(entry: GatewayRef) -> str:
 
 
 def _build_forwarding_routes(groups: Iterable[HostGroup], reader: Reader) -> list[dict[str, Any]]:
-    """Return an HTTP route for each distinct rule, in order of first appearance."""
-    merged: dict[Rule, list[HostGroup]] = {}
+    """Return an HTTP route for each rule. Groups share one, unless that reorders their rules."""
+    merged: list[tuple[Rule, list[HostGroup]]] = []
+    positions: dict[Rule, int] = {}
     for group in groups:
+        last = -1
         for rule in group.rules:
-            merged.setdefault(rule, []).append(group)
-    return [_build_http_route(rule, members, reader) for rule, members in merged.items()]
+            if positions.get(rule, -1) < max(last, 0):
+                positions[rule] = len(merged)
+                merged.append((rule, []))
+            last = positions[rule]
+            merged[last][1].append(group)
+    return [_build_http_route(rule, members, reader) for rule, members in merged]
 
 
 def _build_http_route(rule: Rule, groups: list[HostGroup], reader: Reader) -> dict[str, Any]:
@@ -171,8 +178,11 @@ def _build_http_route(rule: Rule, groups: list[HostGroup], reader: Reader) -> di
             for match in rule.matches
             for entry in _build_matches(group, host, match, reader)
         ],
-        "route": [_build_destination(split, reader, pinned=rule.pinned) for split in rule.splits],
     }
+    if rule.refusal:
+        response = {"status": REFUSAL_STATUS, "body": {"string": rule.refusal}}
+        return {**http, "name": rule.name, "directResponse": response}
+    http["route"] = [_build_destination(split, reader, pinned=rule.pinned) for split in rule.splits]
     if request := _build_request_headers(rule):
         http["headers"] = {"request": request}
     if rule.pinned:

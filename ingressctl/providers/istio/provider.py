@@ -15,6 +15,7 @@ from ingressctl.core.provider import (
     BASIC,
     EXTENDED,
     HEADER_EDITS,
+    REFUSALS,
     Capability,
     ProviderOutput,
     Readiness,
@@ -45,7 +46,7 @@ class Istio(Extensions):
         gateway_kinds=(ISTIO_GATEWAY,),
         in_cluster_split="mesh",
     )
-    capabilities: frozenset[Capability] = BASIC | EXTENDED | HEADER_EDITS
+    capabilities: frozenset[Capability] = BASIC | EXTENDED | HEADER_EDITS | REFUSALS
     meter = NamedMeter(request_metrics.select_istio_service)
 
     def emit(self, routes: tuple[Route, ...], *, reads: Reader) -> ProviderOutput:

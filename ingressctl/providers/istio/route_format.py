@@ -46,8 +46,8 @@ class VirtualServiceFormat(RouteFormat):
         return bool(forwarding) and forwarding.isdisjoint(direct)
 
     def is_pinned(self, rule: Raw) -> bool:
-        """A pinned rule sets the variant header itself, whereas a split sets it per backend."""
-        return VARIANT_HEADER in _get_changes(rule, "response")
+        """A pinned rule refuses, or sets the variant header itself. A split sets it per backend."""
+        return "directResponse" in rule or VARIANT_HEADER in _get_changes(rule, "response")
 
     def remove_hosts(self, spec: Raw, removed: Set[str], remaining: str) -> Raw:
         """Remove the hosts, the matches for them, and the rules that lose all matches."""

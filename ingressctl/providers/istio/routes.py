@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import Any
 
+from ingressctl.api.formats.mappings import get_text
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.core.model import (
@@ -85,6 +86,7 @@ def _read_route(
         timeout=str(route.get("timeout") or ""),
         retries=int(retries or 0),
         direct_status=int((route.get("directResponse") or {}).get("status") or 0),
+        direct_text=get_text(route, "directResponse", "body", "string"),
         note=", ".join(filter(route.get, _NOT_EVALUATED)),
         mirrors=tuple(_read_mirrors(route, ref, reader, findings)),
         cors_origins=_read_cors_origins(route.get("corsPolicy") or {}),

@@ -119,6 +119,7 @@ def _convert_rule(rule: Rule, index: int) -> dict[str, Any]:
         "splits": [_convert_split(split) for split in rule.splits],
         "mirrors": [_convert_split(mirror) for mirror in rule.mirrors],
         "tag": rule.tag,
+        "refusal": rule.refusal,
         "timeout": rule.timeout,
         "retries": None if rule.retries is None else rule.retries.attempts,
         "reason": rule.reason,

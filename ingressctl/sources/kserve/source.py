@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from contextlib import suppress
+from functools import partial
 from typing import TYPE_CHECKING, Any
 
 from ingressctl.api.kserve import inferencegraphs, inferenceservices
@@ -56,6 +57,8 @@ from ingressctl.sources.kserve.inferencegraph.scope import GRAPH_LABEL
 from ingressctl.sources.kserve.inferencegraph.view import GraphView
 from ingressctl.sources.kserve.inferenceservice import (
     claims,
+    direct_tags,
+    graph_tags,
     inference_paths,
     model_host,
     reconcile,
@@ -284,6 +287,7 @@ INFERENCE_SERVICE = Source(
         ),
         list_api_paths=inference_paths.list_api_paths,
         get_sample_request=inference_paths.get_path_and_method,
+        list_direct_routes=direct_tags.list_routes,
         find_stock_server=stock_servers.find,
         edit_canaries=canary_actions.apply,
         is_unexposed=_is_unexposed,
@@ -302,7 +306,7 @@ INFERENCE_SERVICE = Source(
 
 INFERENCE_GRAPH = Source(
     resource=_GRAPHS,
-    reconcile=graph_reconcile.reconcile,
+    reconcile=partial(graph_reconcile.reconcile, refuse_tags=graph_tags.build_refusals),
     permissions=permissions.allow_reconcile(_GRAPHS, OBJECTS),
     inputs=Inputs(
         # Only the routers' ConfigMaps are needed, and unrelated ones may be large.

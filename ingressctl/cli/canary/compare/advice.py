@@ -31,7 +31,7 @@ _REMEDIES = {
 
 def bypasses_transformer(state: Description, side: Side) -> bool:
     """Return whether the requests go to a predictor that clients reach through a transformer."""
-    return side.component == "predictor" and bool(state.obj["spec"].get("transformer"))
+    return side.receiver == "predictor" and bool(state.obj["spec"].get("transformer"))
 
 
 def explain_setup(
@@ -44,6 +44,7 @@ def explain_setup(
     stable, canary = report.tally.sides
     remedy = _REMEDIES[cause]
     if cause is Cause.UNREACHABLE:
+        remedy = _describe_private_access(side) if side.route.is_local else remedy
         who = f"{side.tag} does not respond" if canary.has_responded else "neither version responds"
         return Problem(f"{who} at {endpoint.origin}: {stable.last_failure}", remedy)
     if cause in (Cause.BODY, Cause.UNAVAILABLE) and _has_only_http2_ports(state, side):
@@ -55,6 +56,16 @@ def explain_setup(
         )
     ((status, _),) = stable.statuses.most_common(1)
     return Problem(f"{side.tag} rejects POST {endpoint.get_path(first)} (status {status})", remedy)
+
+
+def _describe_private_access(side: Side) -> str:
+    in_pod = f"{side.route.host} is cluster-local, so run compare in a pod"
+    if side.route.is_direct and not side.route.header:
+        return in_pod
+    target = "the Service in ingress.localGatewayService of inferenceservice-config"
+    if side.route.is_direct:
+        target = f"Service {side.route.host.partition('.')[0]}"
+    return f"{in_pod}; or run kubectl port-forward to {target}, and pass the address to --gateway"
 
 
 def _has_only_http2_ports(state: Description, side: Side) -> bool:

@@ -35,6 +35,11 @@ def build(target: Target, side: Side, state: Description, flags: CompareFlags) -
     for name in ("host", "content-length", "transfer-encoding", route.header.lower()):
         if name in headers:
             raise CommandError.of(f"compare sets the header {name} itself", "remove it from -H")
+    if route.is_direct and not route.header and (flags.gateway or not on_cluster):
+        raise CommandError.of(
+            f"no gateway routes to {route.tag}, whose only address is {route.host}",
+            "run compare in a pod of the cluster, without --gateway and -f",
+        )
     if route.header:
         headers[route.header] = route.tag
     # Without a cluster the host is only a prediction, which must not receive credentials.
@@ -60,6 +65,6 @@ def _list_paths(
             f"{state.ref} serves gRPC, and compare sends JSON", "if it has a REST API, pass --path"
         )
     list_known = registry.BY_KIND[state.ref.group_kind].commands.list_api_paths
-    known = list_known(state.obj, side.component, target.read()) if list_known else {}
+    known = list_known(state.obj, side.receiver, target.read()) if list_known else {}
     paths = {api: prefix + path for api, path in known.items()}
     return {"": side.route.path or paths.get("v1", "/"), **paths}

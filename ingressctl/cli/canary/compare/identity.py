@@ -15,12 +15,25 @@ from ingressctl.api.records import replace
 from ingressctl.cli.canary.compare.sides import Side
 from ingressctl.cli.exit_status import CommandError
 from ingressctl.cluster.rollouts.comparison.sender import Sender
-from ingressctl.core.model import COMMAND_HEADER, UPSTREAM_HEADER, VARIANT_HEADER
+from ingressctl.core.model import (
+    COMMAND_HEADER,
+    REFUSAL_HEADER,
+    REFUSAL_STATUS,
+    TAG_REFUSAL,
+    UPSTREAM_HEADER,
+    VARIANT_HEADER,
+)
+from ingressctl.plan.describe import tag_routes
 
 _UPSTREAM = re.compile(r"[^/ ]+/(?P<backend>[a-z0-9-]+)\S* (?P<address>\S+)")
 """The value of `UPSTREAM_HEADER`: an Envoy cluster and an address."""
 
+_MAX_REFUSAL_BYTES = 4096
 _CHECK_GATEWAY = "check that the address is that of the gateway, and that both versions are ready"
+_RETURN_VARIANT = (
+    "have the transformer copy the tag header to the predictor, and the predictor's "
+    f"{VARIANT_HEADER} into its own response"
+)
 
 
 class IdentityCheck:
@@ -37,22 +50,24 @@ class IdentityCheck:
         """Return a side's response. Raises CommandError if another version may have sent it."""
         response = await self._sender.send(index, request)
         if not response.has_success_status:
+            _check_refusal(self._sides[index], response)
             return response
         variant = response.headers.get(VARIANT_HEADER.lower(), "")
+        route = self._sides[index].route
+        if route.passes_transformer:  # the other headers describe the transformer
+            _check_variant(self._sides[index], variant, _RETURN_VARIANT)
+            return response
         upstream = response.headers.get(UPSTREAM_HEADER.lower(), "")
         self._check_headers(self._sides[index], variant, upstream)
         if upstream and (command := response.headers.get(COMMAND_HEADER.lower())):
             self._check_command(self._sides[index], command)
-        if not (variant or upstream or self._is_host_routing_checked):
+        if not (variant or upstream or route.is_direct or self._is_host_routing_checked):
             self._is_host_routing_checked = True
             await self._check_host_routing(index, request)
         return response
 
     def _check_headers(self, side: Side, variant: str, upstream: str) -> None:
-        if variant and variant != side.tag:
-            raise _build_error(side, "another variant responded to its tag", _CHECK_GATEWAY)
-        if side.route.header and not variant:
-            raise _build_error(side, f"the response has no header {VARIANT_HEADER}", _CHECK_GATEWAY)
+        _check_variant(side, variant, _CHECK_GATEWAY)
         if found := _UPSTREAM.fullmatch(upstream):
             self._check_upstream(side, found["backend"], found["address"])
         elif side.is_revision and not self._on_cluster:
@@ -97,6 +112,22 @@ class IdentityCheck:
             is_model_known = backend == side.backend or side.tag == "latest"
             sides.append(replace(side, backend=backend, model=side.model if is_model_known else ""))
         return sides
+
+
+def _check_refusal(side: Side, response: Response) -> None:
+    text = response.headers.get(REFUSAL_HEADER.lower(), "")
+    if not text and response.status == REFUSAL_STATUS:
+        text = response.content[:_MAX_REFUSAL_BYTES].decode("ascii", "replace")
+    if side.route.header and TAG_REFUSAL in text:
+        remedy = f"see {tag_routes.format_list_command(side.route.service)}"
+        raise _build_error(side, "the gateway refuses its tag", remedy)
+
+
+def _check_variant(side: Side, variant: str, remedy: str) -> None:
+    if variant and variant != side.tag:
+        raise _build_error(side, "another variant responded to its tag", remedy)
+    if side.route.header and not variant:
+        raise _build_error(side, f"the response has no header {VARIANT_HEADER}", remedy)
 
 
 def _build_error(side: Side, reason: str, remedy: str) -> CommandError:

@@ -24,18 +24,23 @@ from ingressctl.reconcile.resources import kind_names
 
 
 def select(target: Target, state: Description, share: Share, component: str) -> TagRoute:
-    """Prefer a public route, and then one that uses the tag header. Raises CommandError."""
+    """Return the best route to one version. Raises CommandError."""
     usable = list(_list_computed(target, state, share, component))
     if target.context.on_cluster:
         # A host that was computed from an assumed configuration must not receive credentials.
         is_assumed = CONFIG_MAP in target.context.forbidden
         served = set() if is_assumed else {row.host for row in state.rows}
-        usable = [route for route in usable if route.host in served]
+        usable = [route for route in usable if route.host in served or route.is_direct]
         usable = usable or list(_list_published(target, state, share))
     if not usable:
         cause = f"{target.ref}: no tag leads to {share.variant}"
         raise CommandError.of(cause, _suggest_tags(target, share))
-    return min(usable, key=lambda route: (route.is_local, not route.header))
+    return min(usable, key=_rank)
+
+
+def _rank(route: TagRoute) -> tuple[bool, ...]:
+    """Prefer a public route, then the way that clients take, and then the tag header."""
+    return route.is_local, not route.passes_transformer, route.is_direct, not route.header
 
 
 def _list_computed(
@@ -48,6 +53,8 @@ def _list_computed(
     is_entry = target.is_inference_service and InferenceService(state.obj).entry == component
     backend = Service(target.ref.namespace, share.backend)
     for route in (route for route in state.tags if route.tag == share.variant):
+        if route.passes_transformer and component == "predictor":
+            yield route  # the transformer returns the predictor's variant header
         is_labeled = VARIANT_HEADER in dict(route.backend.response_headers)
         if route.header and not is_labeled:
             continue

@@ -95,7 +95,7 @@ def _compare(
     addresses = [endpoints.build(target, side, state, flags) for side in pair]
     if advice.bypasses_transformer(state, pair[0]):
         printer.info("notice: the requests bypass the transformer, and go to the predictor")
-    if skipped := job.requests.select_component(pair[0].component):
+    if skipped := job.requests.select_component(pair[0].receiver):
         printer.info(f"notice: skipped {pluralize(skipped, 'request')} of other components")
     services = [side.backend for side in pair if not side.is_revision]
     old_pods.wait(target, services, selection.base, job.bounds.seconds, printer)

@@ -39,6 +39,11 @@ class Side(Record):
         """The tag that selects the version."""
         return self.route.tag
 
+    @property
+    def receiver(self) -> str:
+        """The component whose input the requests must be."""
+        return "transformer" if self.route.passes_transformer else self.component
+
 
 def assume_up(target: Target) -> Target:
     """Without a cluster, assume the Envoy of `up`, and the earlier revision that it remembers."""

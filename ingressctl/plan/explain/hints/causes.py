@@ -21,11 +21,11 @@ from ingressctl.api.kserve import inferenceservices
 from ingressctl.api.kserve.inferenceservices import PREVIOUS_TAG, InferenceService
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, kind_of, ref_of
-from ingressctl.core import naming, remedies
+from ingressctl.core import naming
 from ingressctl.core.kinds import KNATIVE_SERVICE
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.table import Hop, NoRoute, Request
-from ingressctl.plan.describe import tag_routes
+from ingressctl.plan.describe import owner_chain, tag_routes
 from ingressctl.plan.explain.hints import (
     addressees,
     model_names,
@@ -119,6 +119,7 @@ def _explain_routed(
     is_split = len(model_names.list_served(filter(None, reached))) > 1
     for leaf, obj in zip(leaves, reached, strict=True):
         if obj is None:
+            yield from _explain_refusal(request, leaf, reader, now)
             continue
         ignored = list(_explain_header(obj, request, leaf, reader, now))
         yield from ignored
@@ -151,15 +152,40 @@ def _explain_header(
     selector = replace(selector, component=component)
     routes = tag_routes.find_in_snapshot([ref_of(obj)], reader, now=now)
     hints = list(_explain_tag(obj, selector, routes, reader))
+    hints = hints or list(tags.explain_other_host(selector, request.bare_host, routes))
     is_direct = leaf.attempts[-1].provider == cluster_dns.PROVIDER
-    if is_direct and not hints and kind_of(obj) == inferenceservices.KIND:
-        fix = remedies.offer(
-            reader.settings.controller, remedies.SPLIT_IN_CLUSTER, "use the public URL"
-        )
+    is_tags_host = any(route.host == request.bare_host for route in routes)
+    if is_direct and not (hints or is_tags_host) and kind_of(obj) == inferenceservices.KIND:
+        fix = f"see {tag_routes.format_list_command(ref_of(obj))}"
         hints = [Hint("the request goes straight to a Service, so no gateway reads it", fix)]
-    for hint in hints or tags.explain_other_host(selector, request.bare_host, routes):
-        scope = " by the gateway" if hint.may_apply_later else ""
-        yield Hint(f"the header {selector.header} is ignored{scope}: {hint.cause}", hint.fix)
+    for hint in hints:
+        yield Hint(f"the header {selector.header} is ignored: {hint.cause}", hint.fix)
+
+
+def _explain_refusal(request: Request, leaf: Leaf, reader: Reader, now: datetime) -> Iterator[Hint]:
+    """Explain a tag header for which a service's route returns an error."""
+    text = leaf.hops[-1].rule.direct_text if leaf.hops else ""
+    source = reader.get(leaf.hops[-1].rule.source) if text else None
+    obj = owner_chain.find_root(source, reader.snapshot) if source else None
+    if obj is None or kind_of(obj) != inferenceservices.KIND:
+        return
+    service = inferenceservices.parse_lenient(obj)
+    selector = tag_selectors.read_header(obj, request)
+    if service is None or selector is None:
+        return
+    routes = tag_routes.find_in_snapshot([service.ref], reader, now=now)
+    hint = None
+    if text.startswith("The transformer") and any(route.tag == selector.tag for route in routes):
+        remedy = tag_components.find_forwarding_remedy(service, reader)
+        cause = f"the transformer of {service.ref} would not pass it to the predictor"
+        fixes = [remedy or "wait until the transformer has been updated"]
+        if host := tag_components.find_bypass_route(selector.tag, routes):
+            fixes.insert(0, tag_components.format_redirect(service, "predictor", host))
+        hint = Hint(cause, "; or ".join(fixes))
+    elif not text.startswith("The explainer"):
+        hint = tags.explain_for_inference_service(service, selector, routes, reader)
+    if hint:
+        yield Hint(f"the header {selector.header} is refused: {hint.cause}", hint.fix)
 
 
 def _explain_previous(

@@ -10,8 +10,6 @@ class Hint(Record):
 
     cause: str
     fix: str
-    may_apply_later: bool = False
-    """Whether a tag that the gateway ignores may still take effect behind it."""
 
     @property
     def lines(self) -> tuple[str, str]:

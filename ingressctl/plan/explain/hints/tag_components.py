@@ -14,6 +14,7 @@ from ingressctl.plan.explain.hints import addressees
 from ingressctl.plan.explain.hints.hint import Hint
 from ingressctl.plan.explain.hints.tag_selectors import TagSelector
 from ingressctl.plan.explain.model import Leaf
+from ingressctl.sources.kserve.inferenceservice import tag_forwarding, tags
 from ingressctl.sources.kserve.inferenceservice.workloads import split_bypass
 
 
@@ -41,6 +42,12 @@ def find_host_route(
     return next((route for route in by_host if route.source.name == name), None)
 
 
+def find_bypass_route(tag: str, routes: Sequence[TagRoute]) -> TagRoute | None:
+    """Return the route of the tag's host that leads straight to the predictor."""
+    by_host = (route for route in routes if route.tag == tag and not route.header)
+    return next((route for route in by_host if route.call is None), None)
+
+
 def format_redirect(service: InferenceService, component: str, route: TagRoute) -> str:
     """Return the advice to call a component's tag host, with a warning if that skips a step."""
     if component == "predictor" and service.spec.transformer is not None:
@@ -65,23 +72,25 @@ def explain_revisions(
 
 def explain_caller(
     service: InferenceService, selector: TagSelector, routes: Sequence[TagRoute], reader: Reader
-) -> Hint:
+) -> Hint | None:
     """Explain a header that in Standard mode reaches the transformer or the explainer."""
     component = selector.component
-    by_host = [route for route in routes if route.tag == selector.tag and not route.header]
-    fixes = [format_redirect(service, "predictor", by_host[0])] if by_host else []
+    by_host = find_bypass_route(selector.tag, routes)
+    fixes = [format_redirect(service, "predictor", by_host)] if by_host else []
     receiver = f"the request goes to the {component} of {service.ref}"
-    remedy = _find_bypass_remedy(service, reader) if component == "transformer" else ""
-    if remedy:
-        fixes.append(f"{remedy}, and copy the header in the transformer")
-        cause = f"{receiver}, which calls the stable predictor directly and never a canary"
-        return Hint(cause, "; or ".join(fixes))
     if component == "transformer" and service.canaries:
-        cause = f"{receiver}, so the tag applies only if the transformer passes the header on"
-        fixes.insert(0, "copy the header into the transformer's calls of the predictor")
-        return Hint(cause, "; or ".join(fixes), may_apply_later=True)
+        remedy = find_forwarding_remedy(service, reader)
+        cause = f"{receiver}, which is not known to forward it to a route that reads it"
+        return Hint(cause, "; or ".join((*fixes, remedy))) if remedy else None
     cause = f"{receiver}, and tags select only a predictor"
     return Hint(cause, f"omit the header; it does not select another {component}")
+
+
+def find_forwarding_remedy(service: InferenceService, reader: Reader) -> str:
+    """Return what a tag needs to pass the service's transformer, or ""."""
+    with suppress(ConfigError):  # has its own finding
+        return tag_forwarding.describe_remedy(service, tags.get_mode(service), reader)
+    return ""
 
 
 def explain_bypass(service: InferenceService, leaf: Leaf, reader: Reader) -> Iterator[Hint]:

@@ -348,6 +348,7 @@ UNVARIED: Mapping[str, str] = {
         ),
         "a copy of a request has only a destination and a share",
     ),
+    "Rule.refusal": "it excludes the rule's other fields, and has a case of its own",
     "Retries.attempts": "sources only disable retries, which `Rule.retries` covers",
     "Retries.on": _READ_ONLY,
     "Redirect": _READ_ONLY,

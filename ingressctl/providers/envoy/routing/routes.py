@@ -27,6 +27,7 @@ from ingressctl.api.formats import durations
 from ingressctl.api.knative.ingresses import HASH_HEADER
 from ingressctl.api.model_host import INNER_HOST_SUFFIX
 from ingressctl.core.model import (
+    REFUSAL_STATUS,
     Access,
     External,
     Match,
@@ -236,6 +237,9 @@ def _build_route(
     redirect = rule.filter(Redirect)
     if redirect is not None:
         return components.Route(name=name, match=matcher, redirect=_build_redirect(redirect))
+    if rule.refusal:
+        response = {"status": REFUSAL_STATUS, "body": {"inline_string": rule.refusal}}
+        return components.Route(name=name, match=matcher, direct_response=response)
     splits = [split for split in rule.splits if split.weight != 0]
     if not splits:
         return _build_direct_response(name, matcher, NO_BACKEND)

@@ -105,6 +105,7 @@ def _read_rule(route: components.Route, host: components.VirtualHost) -> TableRu
         start_timeout=_read_duration(route.route.retry_policy, "per_try_timeout"),
         retries=_read_retries(route.route.retry_policy),
         direct_status=route.direct_response.status,
+        direct_text=route.direct_response.body.inline_string,
         mirrors=tuple(_read_mirrors(route.route)),
         cors_origins=_read_cors_origins(route),
         access=enforcement.read_policy(route, host),

@@ -58,9 +58,9 @@ class Obstacle(Value, frozen=True):
     """Whether a route at the gateway would be public, so that a stored one must not stay."""
 
 
-def find(namespace: str, reader: Reader) -> LocalGateway | Obstacle:
+def find(namespace: str, reader: Reader, mode: str = "Standard") -> LocalGateway | Obstacle:
     """Return the gateway for the routes of a namespace. Raises ConfigError."""
-    return reader.derived(("local gateway", namespace), partial(_find, namespace))
+    return reader.derived(("local gateway", namespace, mode), partial(_find, namespace, mode))
 
 
 def get_target_port(service: Raw) -> object:
@@ -69,9 +69,9 @@ def get_target_port(service: Raw) -> object:
     return next((port.get("targetPort") or PORT for port in ports), None)
 
 
-def _find(namespace: str, reader: Reader) -> LocalGateway | Obstacle:
+def _find(namespace: str, mode: str, reader: Reader) -> LocalGateway | Obstacle:
     ingress = configuration.load_ingress(reader)
-    provider = deployment_modes.select_provider("Standard", ingress, reader)
+    provider = deployment_modes.select_provider(mode, ingress, reader)
     traits = find_traits(provider, reader)
     if not traits.in_cluster_split:
         remedy = suggest_providers(lambda other: bool(get_traits(other).in_cluster_split))

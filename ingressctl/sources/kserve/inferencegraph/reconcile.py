@@ -55,19 +55,21 @@ from ingressctl.sources.kserve.inferencegraph import (
     view,
 )
 from ingressctl.sources.kserve.inferencegraph.route_phase import GraphRoutingResult
-from ingressctl.sources.kserve.inferencegraph.scope import GraphScope, resolve_mode
+from ingressctl.sources.kserve.inferencegraph.scope import GraphScope, RefuseTags, resolve_mode
 from ingressctl.sources.kserve.inferencegraph.status import PhaseResults
 from ingressctl.sources.kserve.inferencegraph.targets import UnresolvedTarget
 from ingressctl.sources.kserve.inferencegraph.view import GraphView
 
 
-def reconcile(obj: Raw, *, reader: Reader, now: datetime) -> Outcome:
+def reconcile(
+    obj: Raw, *, reader: Reader, now: datetime, refuse_tags: RefuseTags = lambda *_: ()
+) -> Outcome:
     """Return the desired objects, route and status of an InferenceGraph."""
-    outcome = privacy.report(obj, _reconcile(obj, reader, now), reader, now)
+    outcome = privacy.report(obj, _reconcile(obj, reader, now, refuse_tags), reader, now)
     return knative_exposure.report(obj, outcome, reader)
 
 
-def _reconcile(obj: Raw, reader: Reader, now: datetime) -> Outcome:
+def _reconcile(obj: Raw, reader: Reader, now: datetime, refuse_tags: RefuseTags) -> Outcome:
     try:
         graph = view.read(obj, reader)
     except FieldTypeError as error:
@@ -75,7 +77,7 @@ def _reconcile(obj: Raw, reader: Reader, now: datetime) -> Outcome:
     if graph.leaving:
         return Outcome(keep=KEEP_ALL)
     try:
-        scope = replace(_build_scope(graph, reader), now=now)
+        scope = replace(_build_scope(graph, reader), now=now, refuse_tags=refuse_tags)
         if scope.mode == "Knative" and KNATIVE_SERVICE in reader.settings.absent:
             return _fail_without_knative(graph, reader)
         outcome = _reconcile_stopped(scope) if graph.stopped else _reconcile_running(scope)

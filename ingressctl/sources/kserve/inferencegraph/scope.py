@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Callable, Iterable, Mapping
 from datetime import datetime
 from typing import Any
 
@@ -12,6 +12,7 @@ from ingressctl.api.kserve.configmaps import IngressConfig, RouterConfig
 from ingressctl.api.kserve.inferencegraphs import Spec
 from ingressctl.api.refs import Ref
 from ingressctl.api.switches import Switch
+from ingressctl.core.model import Rule
 from ingressctl.core.snapshot import Kind, Reader
 from ingressctl.core.values import Value
 from ingressctl.sources.kserve.common import configuration, deployment_modes, metadata
@@ -20,6 +21,10 @@ from ingressctl.sources.kserve.inferencegraph.view import GraphView
 
 GRAPH_LABEL = route_labels.GRAPH_LABEL
 KIND_LABEL = "serving.kserve.io/kind"
+
+
+RefuseTags = Callable[[Rule, Spec, str, str, Reader], Iterable[Rule]]
+"""Given a graph's rule, spec, namespace and provider, returns the rules for tags that it drops."""
 
 
 class GraphScope(Value, frozen=True):
@@ -33,6 +38,7 @@ class GraphScope(Value, frozen=True):
     spec: Spec
     now: datetime | None = None
     """The time of the reconcile, or None for a scope that only renders objects."""
+    refuse_tags: RefuseTags = lambda *_: ()
 
     @property
     def is_standard(self) -> bool:

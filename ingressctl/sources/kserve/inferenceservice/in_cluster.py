@@ -22,15 +22,21 @@ from ingressctl.api.kserve.inferenceservices import (
 )
 from ingressctl.api.refs import Ref, labels_of
 from ingressctl.api.switches import Switch
-from ingressctl.core import control_annotations
+from ingressctl.core import control_annotations, naming
 from ingressctl.core.installed import find_traits
 from ingressctl.core.kinds import DEPLOYMENT, SERVICE
+from ingressctl.core.model import Host
 from ingressctl.core.provider import Provider
 from ingressctl.core.route_format import has_service_reference
 from ingressctl.core.routing import mesh_proxies
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.values import Value
-from ingressctl.sources.kserve.common import configuration, deployment_modes, local_gateway
+from ingressctl.sources.kserve.common import (
+    configuration,
+    deployment_modes,
+    domain_templates,
+    local_gateway,
+)
 from ingressctl.sources.kserve.common.local_gateway import LocalGateway, Obstacle
 from ingressctl.sources.kserve.inferenceservice import alias_policies
 
@@ -77,6 +83,18 @@ def get_mesh_route_name(service: InferenceService, *, has_alias: bool) -> str:
 def get_alias_ref(service: InferenceService) -> Ref:
     """Return the Service that resolves to the cluster-local gateway."""
     return Ref(*SERVICE, service.namespace, get_route_name(service))
+
+
+def list_alias_hosts(service: InferenceService, reader: Reader) -> tuple[Host, ...]:
+    """Return the full DNS name of the alias, and its short forms."""
+    name = get_route_name(service)
+    full, *short = naming.with_short_forms(
+        domain_templates.format_internal_host(service, name, reader), reader.settings.cluster_domain
+    )
+    return (
+        Host(full, "exact", "local", "internal"),
+        *(Host(host, "short", "local", "internal") for host in short),
+    )
 
 
 def find_provider(reader: Reader) -> Provider | None:

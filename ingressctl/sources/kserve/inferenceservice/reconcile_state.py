@@ -23,6 +23,7 @@ from ingressctl.core.status.conditions import Conditions, Status
 from ingressctl.core.values import Value
 from ingressctl.sources.kserve.common import gateway_choice, gateways
 from ingressctl.sources.kserve.common.configuration import KServeConfig
+from ingressctl.sources.kserve.common.local_gateway import LocalGateway, Obstacle
 from ingressctl.sources.kserve.inferenceservice import readiness
 from ingressctl.sources.kserve.inferenceservice.alias_waits import NO_WAIT, AliasWait
 from ingressctl.sources.kserve.inferenceservice.tags import Tags
@@ -120,6 +121,19 @@ class Forwarding(Value, frozen=True):
     check_readiness: Callable[[Route], Readiness]
 
 
+class TagCallers(Value, frozen=True):
+    """What the transformer, the explainer and graphs do with the service's tag header."""
+
+    is_forwarded: bool = False
+    """Whether the transformer forwards it. In Knative mode, that describes only its spec."""
+    does_revision_forward: Callable[[str], bool] = lambda _: False
+    is_explainer_stable: bool = False
+    has_foreign_tags: bool = False
+    """Whether a graph may send the service a tag that is meant for another step."""
+    gateway: LocalGateway | Obstacle | None = None
+    """In Knative mode, the gateway of the alias that the transformer calls, if it has one."""
+
+
 class RoutingContext(Value, frozen=True):
     """The inputs to the routing phase for one service."""
 
@@ -138,6 +152,9 @@ class RoutingContext(Value, frozen=True):
     """If the service streams its responses, the default seconds until one starts."""
     routed_components: tuple[str, ...] = ()
     """In Knative mode, the components whose public hosts Knative does not serve at the gateway."""
+    tag_callers: TagCallers = TagCallers()
+    is_for_mesh: bool = False
+    """Whether the rules are a mesh's, to which the limits of the gateway do not apply."""
 
     @property
     def traits(self) -> Traits:

@@ -27,7 +27,9 @@ from ingressctl.sources.kserve.common import (
     provider_moves,
 )
 from ingressctl.sources.kserve.inferenceservice import (
+    graph_tags,
     stopping,
+    tag_forwarding,
     tags,
     variant_options,
 )
@@ -36,6 +38,7 @@ from ingressctl.sources.kserve.inferenceservice.reconcile_state import (
     RoutingContext,
     RoutingResult,
     StatusDraft,
+    TagCallers,
 )
 from ingressctl.sources.kserve.inferenceservice.routes import (
     knative_mode,
@@ -43,6 +46,7 @@ from ingressctl.sources.kserve.inferenceservice.routes import (
     standard_mode,
     standard_status,
 )
+from ingressctl.sources.kserve.inferenceservice.workloads import split_bypass
 
 
 def run_routing_phase(
@@ -78,6 +82,7 @@ def run_routing_phase(
     context = _attach_extensions(context)
     if service.stopped:
         return stopping.reconcile_routes(context, deployment_mode), provider
+    context = replace(context, tag_callers=_read_tag_callers(context, deployment_mode))
     route = _route_standard if deployment_mode == "Standard" else _route_knative
     routing = _check_routes(route(context), context)
     if not reader.is_enabled(Switch.PRUNE_STALE_ROUTES):
@@ -108,6 +113,28 @@ def _attach_extensions(context: RoutingContext) -> RoutingContext:
         check_readiness=lambda route: hop_usage.check_readiness(obj, route, provider, reader),
     )
     return replace(context, forwarding=forwarding)
+
+
+def _read_tag_callers(context: RoutingContext, mode: str) -> TagCallers:
+    service, reader = context.service, context.reader
+    gateway = None if mode == "Standard" else tag_forwarding.find_knative_gateway(service, reader)
+    if not context.tags.components and not context.tags.is_enabled:
+        return TagCallers(gateway=gateway)
+    has_foreign_tags = graph_tags.shares_graph_with_canary(service, reader)
+    if mode == "Standard":
+        return TagCallers(
+            is_forwarded=tag_forwarding.does_deployment_forward(service, reader),
+            is_explainer_stable=split_bypass.is_explainer_stable(service, reader),
+            has_foreign_tags=has_foreign_tags,
+        )
+    return TagCallers(
+        is_forwarded=tag_forwarding.is_declared(service),
+        does_revision_forward=lambda name: tag_forwarding.does_revision_forward(
+            name, service, reader
+        ),
+        has_foreign_tags=has_foreign_tags,
+        gateway=gateway,
+    )
 
 
 def _list_routed_components(service: InferenceService, reader: Reader) -> tuple[str, ...]:

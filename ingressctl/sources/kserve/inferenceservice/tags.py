@@ -6,13 +6,15 @@ Knative's `latest` and `prev`, and Knative gives them their hosts.
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 
 from ingressctl.api.annotations import keys
 from ingressctl.api.formats import annotation_values
+from ingressctl.api.kserve.configmaps import LEGACY_MODES
 from ingressctl.api.kserve.inferenceservices import (
     DEFAULT_TAG_HEADER,
     TAG_ANNOTATION,
+    Canary,
     InferenceService,
     is_tag_routing_requested,
 )
@@ -54,7 +56,7 @@ def read(service: InferenceService, mode: str, reader: Reader) -> Tags:
     components = _select_components(service)
     if not ((is_enabled or components) and reader.is_enabled(Switch.TAG_ROUTING)):
         return NO_TAGS
-    header = _read_header(service)
+    header = read_header(service)
     if not is_enabled or mode != "Standard":
         return Tags(is_enabled, components, header)
     if visibility.is_unexposed(service, configuration.load_ingress(reader), reader):
@@ -68,6 +70,25 @@ def read(service: InferenceService, mode: str, reader: Reader) -> Tags:
     return Tags(is_enabled, components, header, hosts, tuple(findings))
 
 
+def get_mode(service: InferenceService) -> str:
+    """Return the deployment mode that the service's status reports, or ""."""
+    mode = str(service.status.get("deploymentMode") or "")
+    return LEGACY_MODES.get(mode, mode)
+
+
+def list_service_hosts(
+    service: InferenceService, canaries: Iterable[Canary], reader: Reader
+) -> dict[str, str]:
+    """Return the host of each variant's own Service in Standard mode, by its tag."""
+    names = {variant_options.STABLE: service.object_name("predictor")}
+    for canary in canaries:
+        names.setdefault(str(canary.predictor.name), service.canary_name(canary))
+    return {
+        tag: domain_templates.format_internal_host(service, name, reader)
+        for tag, name in names.items()
+    }
+
+
 def _select_components(service: InferenceService) -> frozenset[str]:
     shared = service.annotations
     return frozenset(
@@ -77,7 +98,8 @@ def _select_components(service: InferenceService) -> frozenset[str]:
     )
 
 
-def _read_header(service: InferenceService) -> str:
+def read_header(service: InferenceService) -> str:
+    """Return the name of the request header that selects a tag."""
     parse = annotation_values.parse_header_name
     return variant_options.read_annotation(service, keys.TAG_HEADER, parse) or DEFAULT_TAG_HEADER
 

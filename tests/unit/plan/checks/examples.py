@@ -57,6 +57,11 @@ def _labelled(key: str, value: str = CLUSTER_LOCAL) -> Obj:
     return knative(labels={key: value})
 
 
+def _tagged_canary(**spec: object) -> Obj:
+    result = standard(annotations={"serving.kserve.io/enable-tag-routing": "true"})
+    return {**result, "spec": {**result["spec"], **CANARY, **spec}}
+
+
 def _ksvc(name: str) -> Obj:
     labels = {"serving.kserve.io/inferenceservice": "iris"}
     return obj("serving.knative.dev/v1", "Service", name, labels=labels)
@@ -372,6 +377,11 @@ EXAMPLES = (
         (standard(annotations={"serving.kserve.io/enable-tag-routing": "true"}),),
         (knative(annotations={"serving.kserve.io/enable-tag-routing": "true"}),),
         compat="kserve",
+    ),
+    Example(
+        "IC3223",
+        (_tagged_canary(transformer={"containers": [{"name": "main", "image": "features:1"}]}),),
+        (_tagged_canary(),),
     ),
     Example(
         "IC3222",

@@ -92,7 +92,7 @@ def test_a_canary_is_a_second_backend():
 
 
 def test_a_tag_names_its_variant_in_a_filter_of_the_rule_and_a_split_in_one_of_the_backend():
-    _, blue, split = list_canary_rules("serving.kserve.io/enable-tag-routing: 'true'")
+    _, blue, refusal, split = list_canary_rules("serving.kserve.io/enable-tag-routing: 'true'")
     variant = parse("""
         type: ResponseHeaderModifier
         responseHeaderModifier: {set: [{name: X-Ingressctl-Variant, value: blue}]}
@@ -104,6 +104,9 @@ def test_a_tag_names_its_variant_in_a_filter_of_the_rule_and_a_split_in_one_of_t
         "[{kind: Service, name: iris-blue-predictor, namespace: demo, port: 80}]"
     )
     assert blue["filters"][-1] == variant
+    assert not refusal["backendRefs"]
+    [error] = refusal["filters"][0]["responseHeaderModifier"]["set"]
+    assert (error["name"], "names no version" in error["value"]) == ("X-Ingressctl-Error", True)
     assert split["backendRefs"][1]["filters"] == [variant]
 
 

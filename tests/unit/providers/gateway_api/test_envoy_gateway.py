@@ -116,8 +116,9 @@ def list_clusters(snapshot):
     found = {}
     for route in snapshot.list(HTTP_ROUTE):
         for index, rule in enumerate(route["spec"]["rules"]):
-            assert not any(backend.get("filters") for backend in rule["backendRefs"])
-            found[route["metadata"]["name"], index] = rule["matches"]
+            if backends := rule.get("backendRefs"):  # any other rule has no cluster
+                assert not any(backend.get("filters") for backend in backends)
+                found[route["metadata"]["name"], index] = rule["matches"]
     return found
 
 

@@ -69,10 +69,12 @@ def test_a_canary_is_a_second_destination():
 
 
 def test_a_tag_is_a_named_rule_before_the_split():
-    _, blue, split = list_rules(f"""
+    _, blue, refusal, split = list_rules(f"""
         metadata: {{annotations: {{serving.kserve.io/enable-tag-routing: "true"}}}}
         {CANARY}
     """)
+    assert refusal["match"][0]["headers"] == {"Knative-Serving-Tag": {"regex": ".+"}}
+    assert refusal["directResponse"]["status"] == 400
     assert blue["name"] == "tag-blue-predictor"
     assert blue["match"][0]["headers"] == {"Knative-Serving-Tag": {"exact": "blue"}}
     assert blue["headers"]["response"] == {"set": {"X-Ingressctl-Variant": "blue"}}

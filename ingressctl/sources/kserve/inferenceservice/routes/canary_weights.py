@@ -2,14 +2,20 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator, Mapping
+
 from ingressctl.api.kserve.inferenceservices import Canary
 from ingressctl.api.kserve.releases import Feature
 from ingressctl.api.records import replace
 from ingressctl.api.switches import Switch
 from ingressctl.core.model import Rule, Service, WeightedBackend
-from ingressctl.sources.kserve.inferenceservice import service_ports, variant_options
+from ingressctl.sources.kserve.inferenceservice import (
+    service_ports,
+    tags,
+    variant_options,
+)
 from ingressctl.sources.kserve.inferenceservice.reconcile_state import RoutingContext
-from ingressctl.sources.kserve.inferenceservice.routes import variant_rules
+from ingressctl.sources.kserve.inferenceservice.routes import tag_headers, variant_rules
 from ingressctl.sources.kserve.inferenceservice.workloads import canary_updates
 
 
@@ -43,8 +49,33 @@ def apply_weights(rules: tuple[Rule, ...], context: RoutingContext) -> tuple[Rul
         return weighted
     expanded: list[Rule] = []
     for rule in weighted:
-        expanded += variant_rules.expand(rule, _name_splits(rule, context), context)
+        variants = _name_splits(rule, context)
+        if context.tags.is_enabled:
+            expanded += _build_header_rules(rule, variants, context)
+        expanded += variant_rules.expand(rule, variants, context)
     return tuple(expanded)
+
+
+def _build_header_rules(
+    rule: Rule, variants: Mapping[str, WeightedBackend], context: RoutingContext
+) -> Iterator[Rule]:
+    if variants:
+        tagged = [variant_rules.build_tag_rule(rule, *item, context) for item in variants.items()]
+        return tag_headers.select(rule, tagged, context)
+    component, hosts = rule.splits[0].role, _list_tag_hosts(context)
+    callers = context.tag_callers
+    if len(hosts) == 1 or (component == "transformer" and callers.is_forwarded):
+        tagged = [tag_headers.build_forwarding_rule(rule, tag) for tag in hosts]
+        return tag_headers.select(rule, tagged, context)
+    is_stable = component == "explainer" and callers.is_explainer_stable
+    tagged = [tag_headers.build_forwarding_rule(rule, variant_options.STABLE)] if is_stable else []
+    return tag_headers.select(rule, tagged, context, tag_headers.format_redirect(component, hosts))
+
+
+def _list_tag_hosts(context: RoutingContext) -> dict[str, str]:
+    """Return the host of each ready variant. A private one has only that of its Service."""
+    local = tags.list_service_hosts(context.service, list_ready_canaries(context), context.reader)
+    return {tag: context.tags.hosts.get(tag, host) for tag, host in local.items()}
 
 
 def list_variants(rule: Rule, context: RoutingContext) -> dict[str, WeightedBackend]:

@@ -58,14 +58,17 @@ def derive_knative_host(
     return _remove_suffix(_parse_host(component_url(service.entry)), service.entry)
 
 
-def render_knative_host(service: InferenceService, component: str, reader: Reader) -> str:
-    """Return the host that Knative will give a component. Raises InvalidNameError."""
+def render_knative_host(
+    service: InferenceService, component: str, reader: Reader, tag: str = ""
+) -> str:
+    """Return the host that Knative will give a component or tag. Raises InvalidNameError."""
     return knative_hosts.render_host(
         service.object_name(component),
         service.namespace,
         labels=service.labels,
         annotations=service.annotations,
         reader=reader,
+        tag=tag,
     )
 
 

@@ -6,15 +6,22 @@ from collections.abc import Iterator
 
 from ingressctl.api.kserve import rollouts
 from ingressctl.api.records import replace
-from ingressctl.core import naming
 from ingressctl.core.model import ANY, MESH, ROUTED, GatewayRef, Host, HostGroup, Match, Route, Rule
 from ingressctl.core.provider import Readiness
 from ingressctl.core.values import Value
 from ingressctl.sources.kserve.common import domain_templates
 from ingressctl.sources.kserve.common.local_gateway import LocalGateway, Obstacle
-from ingressctl.sources.kserve.inferenceservice import in_cluster, readiness, service_ports
+from ingressctl.sources.kserve.inferenceservice import (
+    in_cluster,
+    readiness,
+    service_ports,
+)
 from ingressctl.sources.kserve.inferenceservice.reconcile_state import RoutingContext
-from ingressctl.sources.kserve.inferenceservice.routes import canary_weights, standard_routes
+from ingressctl.sources.kserve.inferenceservice.routes import (
+    canary_weights,
+    standard_routes,
+    tag_headers,
+)
 
 _GRPC_SUFFIX = "grpc"
 
@@ -87,7 +94,8 @@ def _should_wait_for_predictor(context: RoutingContext) -> bool:
 
 
 def _build_mesh_route(context: RoutingContext, name: str) -> Route:
-    route = standard_routes.build_route(context, name, tuple(_build_mesh_groups(context)))
+    meshed = replace(context, is_for_mesh=True)
+    route = standard_routes.build_route(context, name, tuple(_build_mesh_groups(meshed)))
     return replace(route, regex_paths=False)
 
 
@@ -117,14 +125,7 @@ def _exempt_routed(rule: Rule, context: RoutingContext) -> tuple[Rule, ...]:
 def _build_alias_route(context: RoutingContext, gateway: LocalGateway) -> Route:
     name = in_cluster.get_route_name(context.service)
     context = replace(context, provider=gateway.provider, forwarding=None)
-    full, *short = naming.with_short_forms(
-        domain_templates.format_internal_host(context.service, name, context.reader),
-        context.reader.settings.cluster_domain,
-    )
-    hosts = (
-        Host(full, "exact", "local", "internal"),
-        *(Host(host, "short", "local", "internal") for host in short),
-    )
+    hosts = in_cluster.list_alias_hosts(context.service, context.reader)
     rules = _split_rules(standard_routes.build_protocol_rules(context, "predictor"), context)
     wait = context.draft.alias_wait
     names = (gateway.name, *wait.former_gateways)
@@ -139,7 +140,7 @@ def _split_rules(rules: tuple[Rule, ...], context: RoutingContext) -> tuple[Rule
     if context.service.spec.transformer is not None and context.variants.cookie:
         # Its HTTP client keeps cookies, so each of its pods would stick to one variant.
         context = replace(context, variants=replace(context.variants, cookie=""))
-    return canary_weights.apply_weights(rules, context)
+    return tag_headers.admit_other_steps(canary_weights.apply_weights(rules, context), context)
 
 
 def _judge(route: Route, gateway: LocalGateway, context: RoutingContext) -> Readiness:

@@ -22,7 +22,8 @@ from ingressctl.core.status import stored_routes
 from ingressctl.core.status.conditions import Status, get_status
 from ingressctl.core.values import Value
 from ingressctl.sources.kserve.common import claim_priority, domain_templates, visibility
-from ingressctl.sources.kserve.inferenceservice import readiness
+from ingressctl.sources.kserve.common.local_gateway import Obstacle
+from ingressctl.sources.kserve.inferenceservice import in_cluster, readiness
 from ingressctl.sources.kserve.inferenceservice.reconcile_state import RoutingContext
 from ingressctl.sources.kserve.inferenceservice.routes import (
     component_hosts,
@@ -49,6 +50,7 @@ class Selection(Value, frozen=True):
     moves_url: bool = False
     """Whether the URL of an unready service changes, because its visibility did."""
     findings: tuple[Finding, ...] = ()
+    alias_provider: str = ""
 
 
 class _VisibilityChange(NamedTuple):
@@ -58,8 +60,26 @@ class _VisibilityChange(NamedTuple):
     rebuilds_route: bool = False
 
 
-def select_route(whole: RoutingContext) -> Selection:
-    """Return the service's route. An unready service keeps its stored one, where that is safe."""
+def select_route(context: RoutingContext) -> Selection:
+    """Return the service's route, and the alias that its transformer may call.
+
+    The alias does not wait for the components, because it must answer before the transformer does.
+    """
+    selection, service, reader = _select_own_route(context), context.service, context.reader
+    gateway = context.tag_callers.gateway
+    if gateway is None or (isinstance(gateway, Obstacle) and gateway.is_exposure):
+        return selection
+    if isinstance(gateway, Obstacle) or reader.additional_provider:
+        if not in_cluster.has_alias(service, reader):
+            return selection
+        names = selection.keep.names | {in_cluster.get_route_name(service)}
+        return replace(selection, keep=replace(selection.keep, names=names))
+    alias = knative_routes.build_predictor_alias(context, gateway)
+    return replace(selection, routes=(*selection.routes, alias), alias_provider=gateway.provider)
+
+
+def _select_own_route(whole: RoutingContext) -> Selection:
+    """An unready service keeps its stored route, where that is safe."""
     wait = _find_wait(whole)
     if whole.ingress.disableIstioVirtualHost:
         return Selection(whole, wait)
@@ -74,9 +94,7 @@ def select_route(whole: RoutingContext) -> Selection:
     exposure = knative_routes.Exposure(host, _is_local(whole, host), path)
     change = _find_visibility_change(context, exposure) if host and wait else _VisibilityChange()
     selection = Selection(context, wait, exposure=exposure, moves_url=change.moves_url)
-    if not host or (
-        wait and not (change.rebuilds_route or knative_tags.has_withdrawn_tag(context))
-    ):
+    if not host or (wait and not (change.rebuilds_route or _has_outdated_tags(context))):
         return _keep_stored_route(selection)
     route = knative_routes.build_route(context, exposure)
     return replace(
@@ -87,6 +105,10 @@ def select_route(whole: RoutingContext) -> Selection:
         if context.tags.is_enabled
         else (),
     )
+
+
+def _has_outdated_tags(context: RoutingContext) -> bool:
+    return knative_tags.has_withdrawn_tag(context) or knative_tags.must_refuse_tags(context)
 
 
 def _keep_stored_route(selection: Selection) -> Selection:

@@ -45,12 +45,15 @@ from ingressctl.sources.kserve.common import (
     provider_moves,
     public_access,
 )
+from ingressctl.sources.kserve.common.local_gateway import LocalGateway
+from ingressctl.sources.kserve.inferenceservice import in_cluster
 from ingressctl.sources.kserve.inferenceservice.reconcile_state import RoutingContext
 from ingressctl.sources.kserve.inferenceservice.routes import (
     component_hosts,
     knative_tags,
     patterns,
     route_names,
+    tag_headers,
 )
 
 GATEWAY_PORT = 80
@@ -94,6 +97,34 @@ def build_alias(context: RoutingContext) -> Route:
     )
 
 
+def build_predictor_alias(context: RoutingContext, gateway: LocalGateway) -> Route:
+    """Return the route at which the transformer's calls select a revision by the tag header."""
+    service, reader = context.service, context.reader
+    context = replace(context, provider=gateway.provider, forwarding=None)
+    rules = (
+        *_build_grpc_rules(context, "predictor"),
+        *_build_rules(context, "predict", "predictor", ANY),
+    )
+    untagged = [rule for rule in rules if not rule.pinned]
+    rules = tuple(
+        item for rule in untagged for item in knative_tags.expand_for_alias(rule, context)
+    )
+    rules = tag_headers.admit_other_steps(rules, context)
+    entry = GatewayRef("gateway", gateway.name, reach="local")
+    labels, annotations = metadata.build_route_metadata(
+        service, context.config, context.labels, context.provider, reader
+    )
+    return Route(
+        ref=service.ref._replace(name=in_cluster.get_route_name(service)),
+        owner=service.owner,
+        groups=(HostGroup(in_cluster.list_alias_hosts(service, reader), (entry,), rules),),
+        labels=labels,
+        annotations=annotations,
+        regex_paths=gateways.allows_regex(context.ingress, context.traits),
+        alias=gateway.host,
+    )
+
+
 def _build_groups(context: RoutingContext, exposure: Exposure) -> tuple[HostGroup, ...]:
     rules = _build_host_rules(context)
     public = list_public_gateways(context)
@@ -101,7 +132,7 @@ def _build_groups(context: RoutingContext, exposure: Exposure) -> tuple[HostGrou
         HostGroup(
             domain_templates.list_internal_hosts(context.service, context.reader),
             _list_local_gateways(context),
-            rules,
+            tag_headers.admit_other_steps(rules, context),
         )
     ]
     if private_hosts.has_private_explainer(context.service.raw, context.reader):
@@ -162,7 +193,9 @@ def _build_component_groups(
             local, *_ = knative_hosts.list_local_hosts(
                 service.object_name(component), service.namespace, reader=context.reader, tag=tag
             )
-            rules = tuple(knative_tags.rewrite_host(rule, local) for rule in rules if not rule.tag)
+            rules = tuple(
+                knative_tags.rewrite_host(rule, local) for rule in rules if not rule.pinned
+            )
         name = Host(host, origin="tag" if tag else "template")
         suffix = f"{component}-{tag}" if tag else component
         group = HostGroup((name,), list_public_gateways(context), rules, suffix)

@@ -20,7 +20,12 @@ from ingressctl.sources.kserve.inferenceservice.routes.knative_mode import Selec
 def report(selection: Selection) -> RoutingResult:
     """Update the draft, and return the result of the routing phase."""
     context, exposure = selection.context, selection.exposure
-    result = RoutingResult(selection.routes, selection.keep, selection.findings)
+    result = RoutingResult(
+        selection.routes,
+        selection.keep,
+        selection.findings,
+        alias_provider=selection.alias_provider,
+    )
     if selection.wait:
         context.draft.report_unready(selection.wait)
     if selection.path_error:

@@ -2,38 +2,139 @@
 
 The request is forwarded to the tag's cluster-local host, so Knative's `tag-header-based-routing`
 feature is not needed. Only tags in the status are routed, because Knative serves no others yet.
+
+While the predictor has several revisions, a tag means one of those, also at the transformer and the
+explainer. Otherwise it selects a revision of the component that receives the request.
 """
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Iterator
 from contextlib import suppress
+from functools import partial
 
-from ingressctl.api.formats.mappings import get_mapping, list_items
+from ingressctl.api.formats.mappings import get_mapping, get_text, list_items
+from ingressctl.api.kserve import rollout_pins
 from ingressctl.api.kserve.inferenceservices import PREVIOUS_TAG
 from ingressctl.api.observed_generation import is_outdated
 from ingressctl.api.records import replace
-from ingressctl.api.refs import Ref
+from ingressctl.api.refs import Raw, Ref
 from ingressctl.api.traffic import FULL_PERCENT
 from ingressctl.core import naming
 from ingressctl.core.kinds import KNATIVE_SERVICE
 from ingressctl.core.model import RewriteHost, Rule
 from ingressctl.core.routing import knative_hosts
 from ingressctl.core.status import conditions, stored_routes
+from ingressctl.core.status.host_record import Target
+from ingressctl.sources.kserve.common import private_hosts
+from ingressctl.sources.kserve.common.local_gateway import LocalGateway
 from ingressctl.sources.kserve.inferenceservice.reconcile_state import RoutingContext
-from ingressctl.sources.kserve.inferenceservice.routes import variant_rules
+from ingressctl.sources.kserve.inferenceservice.routes import (
+    component_hosts,
+    tag_headers,
+    variant_rules,
+)
 
 _TAGS = ("latest", "prev")
 
 
 def expand(rule: Rule, component: str, context: RoutingContext) -> tuple[Rule, ...]:
-    """Return a rule for each tag of the component, followed by the untagged rule."""
-    hosts = _select_tag_hosts(component, context)
-    if not hosts:
+    """Return the rules for the tag header, followed by the component's untagged rule."""
+    if context.tags.components.isdisjoint((component, "predictor")):
         return (rule,)
-    variants = dict.fromkeys(hosts, rule.splits[0])
-    tagged = variant_rules.build_header_rules(rule, variants, context)
-    return (*(rewrite_host(item, hosts[item.tag]) for item in tagged), rule)
+    if component == "predictor" or not _has_several_models(context):
+        tagged = _build_revision_rules(rule, component, context) or [
+            tag_headers.build_forwarding_rule(rule, tag) for tag in _list_shared_tags(context)
+        ]
+    else:
+        tagged = list(_build_forwarding_rules(rule, context)) if component == "transformer" else []
+        if not tagged:
+            error = tag_headers.format_redirect(component, _list_hosts(context))
+            return (*tag_headers.select(rule, (), context, error), rule)
+    return (*tag_headers.select(rule, tagged, context), rule)
+
+
+def expand_for_alias(rule: Rule, context: RoutingContext) -> tuple[Rule, ...]:
+    """Return the predictor's rules for the requests that the transformer passes on.
+
+    A tag that only the transformer has must pass, unless it could mean one of several models.
+    """
+    if "predictor" not in context.tags.components:
+        return (rule,)
+    shared = _list_shared_tags(context)
+    tagged = _build_revision_rules(rule, "predictor", context)
+    tagged = [item for item in tagged if item.tag in shared]
+    if not _has_several_models(context):
+        own = _select_tag_hosts("transformer", context)
+        tagged += (tag_headers.build_forwarding_rule(rule, tag) for tag in own if tag not in shared)
+    return (*tag_headers.select(rule, tagged, context), rule)
+
+
+def must_refuse_tags(context: RoutingContext) -> bool:
+    """Return whether a stored route may still let tags pass a component that drops them."""
+    service = context.service
+    drops_tags = service.spec.explainer is not None or (
+        service.spec.transformer is not None and not context.tag_callers.is_forwarded
+    )
+    is_routed = bool(context.tags.components) and "address" in context.draft.fields
+    return drops_tags and is_routed and _has_several_models(context)
+
+
+def _build_revision_rules(rule: Rule, component: str, context: RoutingContext) -> list[Rule]:
+    return [
+        rewrite_host(variant_rules.build_tag_rule(rule, tag, rule.splits[0], context), host)
+        for tag, host in _select_tag_hosts(component, context).items()
+    ]
+
+
+def _build_forwarding_rules(rule: Rule, context: RoutingContext) -> Iterator[Rule]:
+    """A tag selects the transformer's revision too, if that has a canary of its own."""
+    if not isinstance(context.tag_callers.gateway, LocalGateway):
+        return
+    targets = list_items(_get_status("transformer", context), "traffic")
+    revisions = {get_text(target, "revisionName") for target in targets}
+    own = _select_tag_hosts("transformer", context) if len(revisions) > 1 else {}
+    for tag in _list_shared_tags(context):
+        names = revisions
+        if tag in own:
+            names = {get_text(item, "revisionName") for item in targets if item.get("tag") == tag}
+        if names and all(map(context.tag_callers.does_revision_forward, names)):
+            forwarding = tag_headers.build_forwarding_rule(rule, tag)
+            yield rewrite_host(forwarding, own[tag]) if tag in own else forwarding
+
+
+def _list_shared_tags(context: RoutingContext) -> list[str]:
+    """Return the predictor's tags that are not private, since the transformer may be public."""
+    private = private_hosts.list_private_targets(context.service.raw, context.reader)
+    served = _select_tag_hosts("predictor", context)
+    return [tag for tag in served if Target("predictor", tag) not in private]
+
+
+def _list_hosts(context: RoutingContext) -> dict[str, str]:
+    """Return the host of each of the predictor's tags, which is public if the tag is."""
+    service, reader = context.service, context.reader
+    hosts = _render_hosts(_list_tags(_get_status("predictor", context)), "predictor", context)
+    public = dict(component_hosts.iter_knative_hosts("predictor", context))
+    private = private_hosts.list_private_targets(service.raw, reader)
+    for tag in hosts:
+        if "" in public and not private_hosts.is_covered(Target("predictor", tag), private):
+            with suppress(naming.InvalidNameError):  # a predicted status has no URLs of tags
+                render = partial(component_hosts.render_knative_host, service, "predictor", reader)
+                hosts[tag] = public.get(tag) or render(tag)
+    return hosts
+
+
+def _has_several_models(context: RoutingContext) -> bool:
+    """A new revision counts before it is ready, since Knative then gives it traffic at once."""
+    status = _get_status("predictor", context)
+    names = {get_text(target, "revisionName") for target in list_items(status, "traffic")}
+    names.add(get_text(status, "latestCreatedRevision"))
+    names.add(rollout_pins.get_pinned(context.service.raw, "predictor"))
+    return len(names - {""}) > 1
+
+
+def _get_status(component: str, context: RoutingContext) -> Raw:
+    return get_mapping(context.draft.fields, "components", component)
 
 
 def has_withdrawn_tag(context: RoutingContext) -> bool:
@@ -52,7 +153,7 @@ def _select_tag_hosts(component: str, context: RoutingContext) -> dict[str, str]
     """Return the cluster-local host of each tag that gets a rule."""
     if component not in context.tags.components:
         return {}
-    served = _list_tags(get_mapping(context.draft.fields, "components", component))
+    served = _list_tags(_get_status(component, context))
     hosts = _render_hosts(served, component, context)
     if not _is_following_kserve(context):
         return hosts

@@ -1,4 +1,4 @@
-"""Add tag headers, sticky cookies and mirrors to a rule that splits traffic between variants.
+"""Add tags, sticky cookies and mirrors to a rule that splits traffic between variants.
 
 A derived rule is the original plus one header match, and is placed directly before it. It thus wins
 both where the first match applies and where the most specific one does (Gateway API).
@@ -19,6 +19,7 @@ from ingressctl.sources.kserve.inferenceservice.reconcile_state import RoutingCo
 from ingressctl.sources.kserve.inferenceservice.variant_options import VariantOptions
 
 _STICKY: tuple[Capability, ...] = ("weights", "header-match", "response-headers")
+_REFUSAL = "the error for a tag that cannot be served, so such a request is split by weight"
 
 
 def expand(
@@ -26,10 +27,8 @@ def expand(
     variants: Mapping[str, WeightedBackend],
     context: RoutingContext,
 ) -> Iterator[Rule]:
-    """Yield the tag rules, the sticky rules and the split itself, in order of precedence."""
+    """Yield the sticky rules and the split itself, in order of precedence."""
     options = context.variants
-    if context.tags.is_enabled:
-        yield from build_header_rules(rule, variants, context)
     if options.mirrors and context.supports("mirror"):
         mirrors = tuple(
             replace(variants[name], weight=percent)
@@ -44,16 +43,6 @@ def expand(
     if context.tags.is_enabled or options.cookie:
         rule = replace(rule, splits=tuple(labeled.get(split, split) for split in rule.splits))
     yield rule
-
-
-def build_header_rules(
-    rule: Rule, variants: Mapping[str, WeightedBackend], context: RoutingContext
-) -> Iterator[Rule]:
-    """Yield a copy of the rule for each variant, matching requests with its tag in the header."""
-    if context.supports("header-match"):
-        for tag, split in variants.items():
-            tagged = build_tag_rule(rule, tag, split, context)
-            yield _require_header(tagged, HeaderMatch(context.tags.header, "exact", tag))
 
 
 def build_tag_rule(rule: Rule, tag: str, split: WeightedBackend, context: RoutingContext) -> Rule:
@@ -74,6 +63,7 @@ def report_unsupported(context: RoutingContext) -> Iterator[Finding]:
     features: tuple[tuple[bool, tuple[Capability, ...], str], ...] = (
         (tags.is_enabled, ("header-match",), f"tag routing by the header {tags.header}"),
         (tags.is_enabled, ("response-headers",), f"the response header {VARIANT_HEADER}"),
+        (tags.is_enabled and context.supports("header-match"), ("refusals",), _REFUSAL),
         (bool(options.mirrors), ("mirror",), "shadow traffic"),
         (bool(options.cookie), _STICKY, "sticky canaries"),
     )
@@ -98,7 +88,8 @@ def _add_variant_header(
     return replace(split, response_headers=((VARIANT_HEADER, name),))
 
 
-def _require_header(rule: Rule, header: HeaderMatch) -> Rule:
+def require_header(rule: Rule, header: HeaderMatch) -> Rule:
+    """Return the rule for only those of its requests that have the header."""
     matches = tuple(replace(match, headers=(*match.headers, header)) for match in rule.matches)
     return replace(rule, matches=matches)
 
@@ -121,7 +112,7 @@ def _build_sticky_rule(rule: Rule, name: str, split: WeightedBackend, cookie: st
     # Gateways join repeated HTTP/1.1 Cookie headers with a comma.
     pattern = f"^(.*[;,] *)?{cookie}={re.escape(name)}([;,].*)?$"
     return replace(
-        _require_header(rule, HeaderMatch("cookie", "regex", pattern)),
+        require_header(rule, HeaderMatch("cookie", "regex", pattern)),
         name=f"sticky-{name}-{rule.name}",
         splits=(replace(split, weight=None),),
         mirrors=tuple(mirror for mirror in rule.mirrors if mirror.target != split.target),

@@ -372,7 +372,7 @@ def test_tag_header_reaches_a_canary_without_traffic(provider):
     cluster = InCluster(provider, canary=canaries(0))
     cluster.annotate("true", "serving.kserve.io/enable-tag-routing")
     assert cluster.shares(headers={"knative-serving-tag": "c0"}) == {CANARY: 1}
-    assert cluster.shares(headers={"knative-serving-tag": "unknown"}) == {STABLE: 1}
+    assert cluster.shares(headers={"knative-serving-tag": "unknown"}) == {}
     assert not cluster.mentions("example.com")
 
 

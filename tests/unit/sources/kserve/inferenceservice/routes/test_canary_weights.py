@@ -198,8 +198,9 @@ def test_each_canary_has_its_own_port():
 def test_a_tag_does_not_bypass_another_component(component, path):
     tags = "metadata: {annotations: {serving.kserve.io/enable-tag-routing: 'true'}}\n"
     cluster = Cluster(tags + with_canaries(f"{component}: {{}}", blue=20))
-    weights = cluster.get_weights(SERVICE + path, {"knative-serving-tag": "blue"})
-    assert weights == {f"iris-{component}:80": 100}
+    rule = cluster.send(SERVICE + path, {"knative-serving-tag": "blue"}).rule
+    assert not rule.splits
+    assert rule.direct_text.startswith(f"The {component} is not known to forward")
 
 
 def test_a_weight_is_written_while_the_only_canary_is_unready_but_not_without_one():

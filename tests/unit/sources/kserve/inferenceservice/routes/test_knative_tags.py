@@ -14,16 +14,23 @@ CANARY = "spec: {predictor: {canaryTrafficPercent: 10, containers: [image: 'mode
     [
         (TAGS + CANARY, "latest", "latest-iris-predictor"),
         (TAGS + CANARY, "prev", "prev-iris-predictor"),
-        (TAGS + CANARY, "other", "iris-predictor"),
-        (TAGS, "prev", "iris-predictor"),
         (CANARY, "prev", "iris-predictor"),
     ],
-    ids=["latest", "prev", "unknown tag", "no canary", "no tag routing"],
+    ids=["latest", "prev", "no tag routing"],
 )
-def test_a_tag_that_knative_does_not_serve_follows_the_split(manifest, tag, name):
+def test_a_tag_selects_the_host_of_its_revision(manifest, tag, name):
     cluster = Cluster(mode="Knative").edit(manifest)
     hop = cluster.send("http://iris.demo.example.com/", {"knative-serving-tag": tag})
     assert hop.host == f"{name}.demo.svc.cluster.local"
+
+
+@pytest.mark.parametrize(
+    ("manifest", "tag"), [(TAGS + CANARY, "other"), (TAGS, "prev")], ids=["unknown", "no canary"]
+)
+def test_a_tag_that_knative_does_not_serve_is_refused(manifest, tag):
+    cluster = Cluster(mode="Knative").edit(manifest)
+    hop = cluster.send("http://iris.demo.example.com/", {"knative-serving-tag": tag})
+    assert hop.rule.status == 400
 
 
 def test_the_host_of_a_tag_has_no_rule_for_the_header_of_another():

@@ -18,6 +18,7 @@ TAGS = {"serving.kserve.io/enable-tag-routing": "true"}
 STICKY = {"ingressctl.dev/sticky-cookie": "v"}
 MIRROR = {"ingressctl.dev/mirror": "c0"}
 EXTERNAL = {"ingressctl.dev/weights": "external"}
+REFUSED = {"istio": 400, "gateway_api": 500, "envoy": 400}
 HEADER = {"knative-serving-tag": "c0"}
 STABLE, CANARY = {"iris-predictor": 1}, {"iris-c0-predictor": 1}
 CONTAINER = {"containers": [{"name": "kserve-container", "image": "image"}]}
@@ -57,7 +58,8 @@ class Cluster(Simulation):
         hop = table.match(replace(request, entry=next(iter(table.entries), "")))
         if isinstance(hop, NoRoute):
             return hop.status
-        return {split.target.name: share for split, share in hop.rule.shares() if share}
+        shares = {split.target.name: share for split, share in hop.rule.shares() if share}
+        return hop.rule.status or shares
 
 
 def named(name):
@@ -80,8 +82,8 @@ def test_limited_providers_serve_tag_hosts_and_report_the_rest(provider, by_head
 @gateways
 def test_tags_never_bypass_components_on_the_service_host(provider):
     cluster = Cluster(TAGS, provider, transformer=CONTAINER, explainer=CONTAINER)
-    assert cluster.route(headers=HEADER) == {"iris-transformer": 1}
-    assert cluster.route(headers=HEADER, path="/v1/models/iris:explain") == {"iris-explainer": 1}
+    assert cluster.route(headers=HEADER) == REFUSED[provider]
+    assert cluster.route(headers=HEADER, path="/v1/models/iris:explain") == REFUSED[provider]
     assert cluster.route("iris-predictor", HEADER) == cluster.route("c0-iris-predictor") == CANARY
 
 
@@ -125,7 +127,8 @@ def test_unready_canary_gets_nothing(provider):
     status = {"conditions": [{"type": "Available", "status": "False"}]}
     cluster.patch({"status": status}, Ref("apps", "Deployment", "team-a", "iris-c0-predictor"))
     assert cluster.route("c0-iris-predictor") == 404
-    assert cluster.route(headers=HEADER) == STABLE
+    assert cluster.route(headers=HEADER) == REFUSED[provider]
+    assert cluster.route() == STABLE
     assert "iris-c0-predictor" not in repr(cluster.step.outcome.routes)
 
 

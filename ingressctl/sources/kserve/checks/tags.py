@@ -1,0 +1,62 @@
+"""Check that the tag header reaches a predictor's canary through a transformer or a graph."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from contextlib import suppress
+
+from ingressctl.api.kserve import inferencegraphs
+from ingressctl.api.kserve.configmaps import ConfigError
+from ingressctl.api.kserve.inferenceservices import InferenceService, is_tag_routing_requested
+from ingressctl.api.refs import Raw, ref_of
+from ingressctl.core.results.outcome import Finding
+from ingressctl.finding_codes import codes
+from ingressctl.sources.kserve.checks.context import KServeContext
+from ingressctl.sources.kserve.inferenceservice import graph_tags, tag_forwarding, tags
+
+
+def check(context: KServeContext) -> Iterator[Finding]:
+    """Report each transformer and graph that would drop the tag of a canary."""
+    tagged = [item for item in context.services if is_tag_routing_requested(item.annotations)]
+    if not (tagged and context.settings.controller.routes.has_providers):
+        return
+    with suppress(ConfigError):  # has its own finding
+        for service in tagged:
+            yield from _check_transformer(service, context)
+        for graph in context.snapshot.list(inferencegraphs.KIND):
+            yield from _check_graph(graph, context)
+
+
+def _check_transformer(service: InferenceService, context: KServeContext) -> Iterator[Finding]:
+    """The gateway refuses such a request and names the tag's host, so nothing is hidden."""
+    mode, reader = context.get_mode(service), context.reader
+    has_canary = service.canaries or service.spec.predictor.canaryTrafficPercent is not None
+    if service.spec.transformer is None or not (mode and has_canary):
+        return
+    found = tags.read(service, mode, reader)
+    if found.is_enabled and (remedy := tag_forwarding.describe_remedy(service, mode, reader)):
+        finding = Finding.of(
+            codes.TAG_NOT_FORWARDED,
+            service.ref,
+            path="spec.transformer",
+            header=found.header,
+            target="the predictor",
+            caller="transformer",
+            remedy=remedy,
+        )
+        yield finding.lower_if(not tag_forwarding.is_declared(service))
+
+
+def _check_graph(graph: Raw, context: KServeContext) -> Iterator[Finding]:
+    ref, spec = ref_of(graph), inferencegraphs.parse_lenient(graph)
+    lost = graph_tags.find_lost(spec, ref.namespace, context.reader) if spec else ()
+    for item in {item.service: item for item in lost}.values():
+        yield Finding.of(
+            codes.TAG_NOT_FORWARDED,
+            ref,
+            path="spec.nodes",
+            header=item.header,
+            target=str(item.service),
+            caller="graph",
+            remedy=item.remedy,
+        )

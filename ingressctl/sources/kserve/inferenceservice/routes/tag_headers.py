@@ -1,0 +1,92 @@
+"""Build the rules for the tag header, so that a tagged request reaches its version or fails.
+
+The rules for the tags that can be served come first. A last rule refuses every other tag, which
+would otherwise be split by weight and look as if its version had answered.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence
+from itertools import islice
+
+from ingressctl.api.kserve.inferenceservices import PREVIOUS_TAG
+from ingressctl.api.records import replace
+from ingressctl.core.model import TAG_REFUSAL, HeaderMatch, Rule
+from ingressctl.sources.kserve.common import gateways
+from ingressctl.sources.kserve.inferenceservice import variant_options
+from ingressctl.sources.kserve.inferenceservice.reconcile_state import RoutingContext
+from ingressctl.sources.kserve.inferenceservice.routes import variant_rules
+
+_ANY_TAG = ".+"
+"""An empty header counts as no tag."""
+_MAX_HOSTS = 12
+"""Envoy limits a direct response to 4,096 bytes, and Gateway API a header's value."""
+
+
+def select(
+    rule: Rule, tagged: Sequence[Rule], context: RoutingContext, error: str = ""
+) -> Iterator[Rule]:
+    """Yield each of the `tagged` copies of a rule for its tag, and refuse the other tags."""
+    if not context.supports("header-match"):
+        return
+    service, header = context.service, context.tags.header
+    for item in tagged:
+        yield variant_rules.require_header(item, HeaderMatch(header, "exact", item.tag))
+    if not context.supports("refusals"):
+        return
+    error = error or (
+        f"The {TAG_REFUSAL} names no version that is ready at this host. "
+        f"To list the tags, run: ingressctl canary {service.name} tags -n {service.namespace}"
+    )
+    if _can_match_any_tag(context):
+        yield build_refusal(rule, header, error)
+        return
+    for tag in _list_declared(rule, context):
+        if all(item.tag != tag for item in tagged):
+            yield build_refusal(rule, header, error, tag)
+
+
+def admit_other_steps(rules: tuple[Rule, ...], context: RoutingContext) -> tuple[Rule, ...]:
+    """Return the rules of an in-cluster host, where a graph's tag may be meant for another step."""
+    if not context.tag_callers.has_foreign_tags:
+        return rules
+    return tuple(rule for rule in rules if not rule.refusal)
+
+
+def build_forwarding_rule(rule: Rule, tag: str) -> Rule:
+    """Return a copy of a rule that lets a tag pass. It cannot know which variant will answer."""
+    reason = f"tag {tag} through {rule.reason}"
+    return replace(rule, name=f"tag-{tag}-{rule.name}", reason=reason, pinned=True, tag=tag)
+
+
+def build_refusal(rule: Rule, header: str, text: str, tag: str = "") -> Rule:
+    """Return a rule that refuses those requests of `rule` that have the tag, or else any tag."""
+    match = HeaderMatch(header, "exact", tag) if tag else HeaderMatch(header, "regex", _ANY_TAG)
+    return Rule(
+        f"refuse-{tag or 'tags'}-{rule.name}",
+        (),
+        variant_rules.require_header(rule, match).matches,
+        reason=f"unserved tags of {rule.reason}",
+        pinned=True,
+        refusal=text,
+    )
+
+
+def format_redirect(caller: str, hosts: Mapping[str, str]) -> str:
+    """Return the error of a caller that would drop the tag. `hosts` are those of the tags."""
+    listed = ", ".join(f"{host} for {tag}" for tag, host in islice(hosts.items(), _MAX_HOSTS))
+    return (
+        f"The {caller} is not known to forward the {TAG_REFUSAL} to the predictor. "
+        f"Send the predictor's input to the tag's host: {listed}"
+    )
+
+
+def _can_match_any_tag(context: RoutingContext) -> bool:
+    return context.is_for_mesh or gateways.allows_regex(context.ingress, context.traits)
+
+
+def _list_declared(rule: Rule, context: RoutingContext) -> tuple[str, ...]:
+    if rule.splits[0].role == "gateway":  # as in all rules of Knative mode
+        return ("latest", PREVIOUS_TAG)
+    canaries = (str(canary.predictor.name) for canary in context.service.canaries)
+    return (variant_options.STABLE, *canaries)

@@ -1,0 +1,146 @@
+"""What the commands say about a tag behind a transformer or a graph, and on a private service."""
+
+import json
+from pathlib import Path
+
+import pytest
+import yaml
+
+from tests import builders
+from tests.cli.cli_runner import run
+
+EXAMPLE = Path(__file__).parents[2] / "examples/tag-transformer.yaml"
+HEADER = "Knative-Serving-Tag"
+PRIVATE = {"networking.kserve.io/visibility": "cluster-local"}
+NEW_MODEL = "gs://models/iris/2"
+
+
+def build(mode="Standard", *, name="iris", has_transformer=True, has_canary=True):
+    service = yaml.safe_load(EXAMPLE.read_text())
+    service["metadata"]["name"] = name
+    service["metadata"]["annotations"]["serving.kserve.io/deploymentMode"] = mode
+    spec = service["spec"]
+    if not has_transformer:
+        del spec["transformer"]
+    if mode == "Knative" or not has_canary:
+        del spec["canary"]
+    if mode == "Knative" and has_canary:
+        spec["predictor"]["model"]["storageUri"] = NEW_MODEL
+        spec["predictor"]["canaryTrafficPercent"] = 0
+    return service
+
+
+def build_graph(*names, **spec):
+    steps = [{"serviceName": name} for name in names]
+    return {
+        "apiVersion": "serving.kserve.io/v1alpha1",
+        "kind": "InferenceGraph",
+        "metadata": {
+            "name": "chain",
+            "namespace": "demo",
+            "annotations": {"serving.kserve.io/deploymentMode": "Standard"},
+        },
+        "spec": {"nodes": {"root": {"routerType": "Sequence", "steps": steps}}, **spec},
+    }
+
+
+@pytest.fixture
+def command(tmp_path):
+    def run_command(words, objects, before=(), provider="istio"):
+        for name, items in (("new", objects), ("old", before)):
+            (tmp_path / f"{name}.yaml").write_text(yaml.safe_dump_all([builders.runtime(), *items]))
+        files = ("-f", tmp_path / "new.yaml", "--against", tmp_path / "old.yaml")
+        return run(*words, *files, "--setup", "ingressctl", "--provider", provider)
+
+    return run_command
+
+
+def explain(url, tag):
+    return "explain", url, "-H", f"{HEADER}: {tag}"
+
+
+@pytest.mark.parametrize(("mode", "tag"), [("Standard", "blue"), ("Knative", "latest")])
+def test_tags_lists_the_way_through_a_transformer_that_forwards_the_header(command, mode, tag):
+    done = command(
+        ("canary", "iris", "tags", "-ojson"), [build(mode)], [build(mode, has_canary=False)]
+    )
+    ways = {
+        item["tag"]: item for item in json.loads(done.out)["tags"] if item.get("passesTransformer")
+    }
+    assert len(ways) == 2
+    assert ways[tag]["models"] == {NEW_MODEL: 100}
+    assert not ways[tag]["clusterLocal"]
+    assert "IC3223" not in done.err
+
+
+@pytest.mark.parametrize(
+    ("mode", "host", "tag"), [("Standard", "iris-demo", "blue"), ("Knative", "iris.demo", "latest")]
+)
+def test_explain_follows_the_tag_through_the_transformer(command, mode, host, tag):
+    words = explain(f"http://{host}.example.com/", tag)
+    out = command(words, [build(mode)], [build(mode, has_canary=False)]).out
+    shares = [
+        line.split() for line in out.partition("then calls")[2].splitlines() if "gs://" in line
+    ]
+    assert [(words[0], words[-1]) for words in shares] == [("100", NEW_MODEL)]
+    assert "help:" not in out
+
+
+def test_a_transformer_that_declares_the_header_but_misses_the_alias_is_a_warning(command):
+    services = [build("Knative", has_canary=has_canary) for has_canary in (True, False)]
+    for service in services:
+        del service["spec"]["transformer"]["containers"][0]["args"]
+    done = command(explain("http://iris.demo.example.com/", "latest"), services[:1], services[1:])
+    assert "latest-iris-predictor.demo.example.com for latest" in done.out
+    assert "; or set --predictor_host to iris-incluster.demo" in done.out
+    checked = command(("check",), services[:1], services[1:])
+    assert "warning [IC3223]" in checked.out + checked.err
+
+
+@pytest.mark.parametrize("provider", ["istio", "ingress"])
+def test_a_private_canary_is_reached_at_its_service(command, provider):
+    service = build(has_transformer=False)
+    service["metadata"]["labels"] = PRIVATE
+    host = "http://iris-blue-predictor.demo.svc.cluster.local"
+    assert f"curl -i {host}/" in command(("canary", "iris", "tags"), [service], (), provider).out
+    done = command(
+        explain("http://iris-predictor.demo.svc.cluster.local/", "blue"), [service], (), provider
+    )
+    assert host in done.out.partition("help: ")[2]
+
+
+def test_a_private_transformer_takes_the_header_at_its_service(command):
+    service = build()
+    service["metadata"]["labels"] = PRIVATE
+    lines = command(("canary", "iris", "tags"), [service]).out.splitlines()
+    way = lines[lines.index(f"  # passes the transformer and reaches {NEW_MODEL}") + 1]
+    assert "http://iris-transformer.demo.svc.cluster.local/" in way
+    assert f"'{HEADER}: blue'" in way
+
+
+@pytest.mark.parametrize("provider", ["istio", "gateway_api", "envoy", "contour"])
+def test_a_graph_that_drops_the_tag_refuses_it(command, provider):
+    objects = [build(has_transformer=False), build_graph("iris")]
+    done = command(explain("http://chain-demo.example.com/", "blue"), objects, (), provider)
+    assert "The graph is not known to forward" in done.out
+    assert "blue-iris-predictor-demo.example.com for blue" in done.out
+    checked = command(("check",), objects, (), provider)
+    assert f"add {HEADER} to router.headers.propagate" in checked.out + checked.err
+
+
+def test_a_tag_passes_a_graph_that_forwards_it_and_the_steps_without_a_canary(command):
+    first = build(name="clean", has_transformer=False, has_canary=False)
+    first["metadata"]["annotations"]["ingressctl.dev/split-in-cluster"] = "true"
+    services = [first, build(has_transformer=False)]
+    objects = [*services, build_graph("clean", "iris", requestHeaders=[HEADER])]
+    assert (
+        "100 %  iris-blue-predictor"
+        in command(explain("http://chain-demo.example.com/", "blue"), objects).out
+    )
+    to_first = explain("http://clean-incluster.demo.svc.cluster.local/", "blue")
+    assert "100 %  clean-predictor" in command(to_first, objects).out
+    assert "names no version" in command(to_first, services).out
+    assert (
+        "names no version"
+        in command(explain("http://clean-demo.example.com/", "blue"), objects).out
+    )

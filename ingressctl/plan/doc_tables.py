@@ -7,7 +7,6 @@ from typing import get_args
 
 from ingressctl.api.annotations import registry
 from ingressctl.core.compat import differences
-from ingressctl.core.compat.difference_tables.difference import Difference
 from ingressctl.core.provider import HEADER_EDITS, Capability, Provider, get_traits
 from ingressctl.core.source.permissions import READ, ROUTES, WRITES, PolicyRule
 from ingressctl.extensions.kingress.adapter_registry import get_adapter
@@ -63,17 +62,14 @@ def _format_kinds(annotation: registry.Annotation) -> str:
 
 
 def format_switches() -> str:
-    """Return the table of compatibility switches."""
-    return _format_differences(differences.TABLE)
+    """Return the table of compatibility switches. `version --differences` has their reasons."""
+    rows = [(f"`{row.name}`", row.reference, row.better) for row in differences.TABLE]
+    return format_table(("Switch", "KServe or Knative", "ingressctl"), rows)
 
 
 def format_fixed_differences() -> str:
     """Return the table of differences that apply under every `--compat` setting."""
-    return _format_differences(differences.ALWAYS)
-
-
-def _format_differences(table: Iterable[Difference]) -> str:
-    rows = [(f"`{row.name}`", row.reference, row.better, row.why) for row in table]
+    rows = [(f"`{row.name}`", row.reference, row.better, row.why) for row in differences.ALWAYS]
     return format_table(("Switch", "KServe or Knative", "ingressctl", "Reason"), rows)
 
 

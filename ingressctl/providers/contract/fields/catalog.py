@@ -62,10 +62,7 @@ class Field(Record):
 
 
 def is_strict(provider: Provider) -> bool:
-    """Return whether the rules apply that a plugin for 0.8.0 or earlier could not know.
-
-    Those releases had no `resources`.
-    """
+    """Return whether the stricter rules apply, which a provider selects with `resources`."""
     return bool(list_resources(provider))
 
 

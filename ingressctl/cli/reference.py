@@ -7,6 +7,9 @@ from typing import Any, get_args
 
 from ingressctl.cli import help_format, main, options
 
+_POD_PROGRAMS = ("router", "activator")
+"""Commands that users do not type, because the controller or the chart starts them in a pod."""
+
 
 def render_markdown() -> str:
     """Render a section for each command, followed by the shared flags."""
@@ -30,6 +33,9 @@ def _render_command(name: str, command: Any) -> Iterator[str]:
     text = short_help.partition("Examples:")[0]
     yield " ".join(f"{text} {details}".split())
     yield ""
+    if name in _POD_PROGRAMS:
+        yield from (f"`ingressctl {name} --help` lists the flags and their defaults.", "")
+        return
     for action in command.actions.values():
         names = ", ".join(f"`{flag}`" for flag in action.flags)
         yield f"`{name} {action.usage}`: {action.summary} {action.text} Flags: {names}."

@@ -6,7 +6,7 @@ import re
 import pytest
 import yaml
 
-from ingressctl.cli import reference
+from ingressctl.cli import main
 from ingressctl.core import findings
 from ingressctl.plan.checks.finding_report import RETIRED_CODES
 from tools.docs import generator
@@ -112,7 +112,11 @@ def list_chart_values(text):
 
 @pytest.fixture(scope="module")
 def flags():
-    return {"--help", *FLAG.findall(reference.render_markdown())}
+    parameters = [param for name in main.COMMANDS for param in main.load(name).params]
+    return {
+        "--help",
+        *(flag for param in parameters for flag in (*param.opts, *param.secondary_opts)),
+    }
 
 
 @each_page

@@ -56,6 +56,39 @@ def test_an_edit_is_shown_or_named(tmp_path, before, after, expected, output):
     assert "No traffic changes" not in out
 
 
+def build(api_version, kind, name, **spec):
+    metadata = {"name": name, "namespace": "ns"}
+    return {"apiVersion": api_version, "kind": kind, "metadata": metadata, "spec": spec}
+
+
+def build_backend(**port):
+    return build("v1", "Service", "api", ports=[{"name": "http", "port": 80, **port}])
+
+
+def build_secure_gateway(secret):
+    server = {"port": {"number": 443, "name": "https", "protocol": "HTTPS"}, "hosts": ["*"]}
+    server["tls"] = {"mode": "SIMPLE", "credentialName": secret}
+    return build("networking.istio.io/v1", "Gateway", "secure", servers=[server])
+
+
+STRICT = build("security.istio.io/v1", "PeerAuthentication", "all", mtls={"mode": "STRICT"})
+
+
+@pytest.mark.parametrize(
+    ("before", "after", "field"),
+    [
+        ([route()], [route(rewrite={"authority": "b.org"})], "spec.http.rewrite.authority"),
+        ([build_backend()], [build_backend(targetPort=9)], "spec.ports.targetPort"),
+        ([build_backend()], [build_backend(appProtocol="grpc")], "spec.ports.appProtocol"),
+        ([build_secure_gateway("a")], [build_secure_gateway("b")], "spec.servers.tls.credential"),
+        ([], [STRICT], "spec.mtls.mode"),
+    ],
+)
+def test_a_field_that_only_the_checks_read_is_named(tmp_path, before, after, field):
+    out = preview(tmp_path, [service(), *before], [service(), *after], "-o", "traffic").out
+    assert f"Not compared: {field}" in " ".join(out.split())
+
+
 def preview_setting(tmp_path, setting, cell, output="traffic"):
     given = catalog.get_given(setting)
     for name, values in (("old", given), ("new", {**given, setting: catalog.get_value(setting)})):

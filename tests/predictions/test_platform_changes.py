@@ -227,7 +227,8 @@ def test_an_edited_service_keeps_the_defaults_of_the_old_configuration():
     scaled = edit(service(""), {("spec", "predictor", "maxReplicas"): 4})
     write({"old.yaml": (config("Standard"), service("")), "new.yaml": (config(), scaled)})
     command = "preview -f new.yaml --against old.yaml --setup kserve -o"
-    assert "No traffic changes" in ask(f"{command} human")
+    summary = "Hosts, backends and shares stay the same. Not compared: deploy.defaultDeploymentMode"
+    assert summary in ask(f"{command} human")
     assert "status:" not in ask(f"{command} yaml")
 
 

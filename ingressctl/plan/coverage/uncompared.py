@@ -15,12 +15,21 @@ from typing import NamedTuple
 
 from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.refs import Raw, Ref, uid_of
+from ingressctl.core.kinds import (
+    CLUSTER_DOMAIN_CLAIM,
+    NAMESPACE,
+    POOLS,
+    REFERENCE_GRANT,
+    SECRET,
+    SERVICE,
+)
 from ingressctl.plan.coverage import field_rules, leaves, objects
 from ingressctl.plan.coverage.field_rules import FieldRules
 from ingressctl.plan.coverage.leaves import Leaf
 
 _SERVING_GROUPS = ("serving.kserve.io", "serving.knative.dev", "networking.internal.knative.dev")
-_RETRY_FIELDS = frozenset(("retries", "retryPolicy"))
+_SHOWN_IN_URLS = (CLUSTER_DOMAIN_CLAIM, NAMESPACE, REFERENCE_GRANT, SECRET, SERVICE, *POOLS)
+"""As for a route or a workload, the report shows the effect of creating or deleting these."""
 
 _COMPONENT = "{spec.predictor,spec.transformer,spec.explainer,spec.canary.predictor}"
 _MODEL = FieldRules(
@@ -30,6 +39,28 @@ _MODEL = FieldRules(
     f"{_COMPONENT}.autoScaling",
 )
 """The spec of a model, a graph or a Knative object, apart from what its pods run."""
+_ROUTING = FieldRules(
+    evaluated="spec.{allowedListeners,alternateBackends,config.domain,defaultBackend,exportTo,from}"
+    " spec.{externalName,gateways,host,hostnames,hosts,includes,ingressClassName,namespace,path}"
+    " spec.{parentRef,parentRefs,port,ports.port,subdomain,to,virtualhost.fqdn,wildcardPolicy}"
+    " spec.listeners.{allowedRoutes,hostname,name,port,protocol}"
+    " spec.servers.{hosts,name,port,tls.httpsRedirect}"
+    " spec.rules.{host,http,matches,name,timeouts.request}"
+    " spec.rules.backendRefs.{group,kind,name,namespace,port,weight}"
+    " spec.{rules,rules.backendRefs}.filters.{requestMirror,requestRedirect,type,urlRewrite.path}"
+    " spec.http.{delegate,directResponse,match,mirrors,redirect,timeout}"
+    " spec.http.{rewrite.uri,rewrite.uriRegexRewrite,route.destination,route.weight}"
+    " spec.routes.{conditions,directResponsePolicy,kind,match,pathRewritePolicy,permitInsecure}"
+    " spec.routes.{priority,requestRedirectPolicy,timeoutPolicy}"
+    " spec.routes.services.{kind,mirror,name,namespace,port,weight}"
+    " spec.template.{metadata.labels,spec.containers.ports}"
+)
+"""The fields of all other kinds that the report compares. The checks read more of them."""
+_ROUTING_KEYS = re.compile(
+    r"(?:kubernetes|projectcontour)\.io/ingress\.class|ingressclass\.kubernetes\.io/.*"
+    r"|nginx\.ingress\.kubernetes\.io/(?:canary.*|proxy-read-timeout|rewrite-target|use-regex)"
+    r"|haproxy\.router\.openshift\.io/.*"
+)
 _COMPARED_KEYS = re.compile(
     r"ingressctl\.dev/(?:api-keys|client-rate-limit|https-redirect|jwt|model-path-prefix|models"
     r"|protect-in-cluster|rate-limit|split-in-cluster|waive-(?:gateway|ingress)-protection)"
@@ -60,7 +91,7 @@ class Edit(NamedTuple):
 
 
 def iter_settings(edits: Iterable[Edit]) -> Iterator[str]:
-    """Yield each such label, annotation, setting or field of a route, with its object."""
+    """Yield each such label, annotation, setting or routing field, with its object."""
     for item, rules in _iter_edits(edits):
         if rules is field_rules.ROUTING_CONFIG:
             yield from (f"{name} of {item.ref}" for name in _list_uncompared_settings(item))
@@ -80,11 +111,19 @@ def iter_spec_fields(edits: Iterable[Edit]) -> Iterator[str]:
 
 
 def _iter_edits(edits: Iterable[Edit]) -> Iterator[tuple[Edit, FieldRules]]:
-    """A new or deleted object shows in its URLs, except a ConfigMap, which replaces defaults."""
+    """An object without rules, such as an application's ConfigMap, is left to `objects`."""
     for item in edits:
         rules = objects.get_rules(item.ref)
-        if rules and ((item.before and item.after) or rules is field_rules.ROUTING_CONFIG):
+        if rules is None or rules == FieldRules():
+            continue
+        if (item.before and item.after) or not _is_shown_in_urls(item.ref, rules):
             yield item, rules
+
+
+def _is_shown_in_urls(ref: Ref, rules: FieldRules) -> bool:
+    """Return whether the report shows a creation or deletion, unlike that of a policy."""
+    is_workload = ref.group in (*_SERVING_GROUPS, "apps")
+    return rules.is_route or is_workload or ref.group_kind in _SHOWN_IN_URLS
 
 
 def _list_edited_fields(item: Edit) -> list[Leaf]:
@@ -98,16 +137,16 @@ def _list_edited_fields(item: Edit) -> list[Leaf]:
 
 
 def _is_uncompared_setting(field: Leaf, rules: FieldRules, item: Edit) -> bool:
-    treatment = field_rules.classify(field, rules)
-    if item.ref.group in _SERVING_GROUPS:
-        key = field_rules.get_metadata_key(field)
-        is_listed = _COMPARED_KEYS.fullmatch(key) or _INERT_KEYS.fullmatch(key)
-        return bool(key) and treatment != "inert" and not is_listed
-    if not rules.is_route:  # the gate reports what it cannot evaluate of the other kinds
+    treatment, key = field_rules.classify(field, rules), field_rules.get_metadata_key(field)
+    if treatment == "inert":
         return False
-    # The report reads neither kind of field. An "additive" one, such as a response header, is
-    # safe to add. An "unchecked" one, such as a fault injection, may break requests.
-    return treatment in ("additive", "unchecked") or not _RETRY_FIELDS.isdisjoint(field.path)
+    if item.ref.group in _SERVING_GROUPS:
+        return bool(key) and not (_COMPARED_KEYS.fullmatch(key) or _INERT_KEYS.fullmatch(key))
+    if treatment != "evaluated":
+        return True
+    if key:
+        return not _ROUTING_KEYS.fullmatch(key)
+    return field_rules.classify(field, _ROUTING) != "evaluated"
 
 
 def _list_uncompared_settings(item: Edit) -> Iterator[str]:

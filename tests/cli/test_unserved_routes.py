@@ -12,15 +12,15 @@ from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.core.status import conditions
 from tests.cli.cli_runner import run
 from tests.simulator import installations
+from tests.simulator.admitted_edits import build_model, build_service
 from tests.simulator.cluster import Cluster
 from tests.simulator.kserve.cluster import KServeCluster
 from tests.simulator.manifests import NAMESPACE, PREREQUISITES
-from tests.simulator.test_guarded_gateways import TYPO_SERVICE, build_service
 
 TYPOS = [
     ("Standard", "ingressGateway", "gateways/publc"),
     ("Knative", "ingressGateway", "gateway/public"),
-    ("Knative", "localGatewayService", TYPO_SERVICE),
+    ("Knative", "localGatewayService", "locl.gateways.svc.cluster.local"),
 ]
 
 
@@ -36,7 +36,7 @@ def test_a_missing_gateway(tmp_path, mode, key, value):
     with Cluster(installation, 1) as cluster:
         cluster.apply(*PREREQUISITES, installation.build_domain_config(**{key: value})[0])
         cluster.settle()
-        cluster.apply(service := build_service("m", mode))
+        cluster.apply(service := build_service(build_model("v1"), mode=mode))
         cluster.run(120)
         stored, objects = cluster.get(service), list(cluster.api.objects.values())
     condition = conditions.get_condition(stored["status"], "IngressReady")
@@ -51,7 +51,7 @@ def test_a_missing_gateway(tmp_path, mode, key, value):
 
 def test_wait_does_not_believe_a_ready_status_without_a_gateway(tmp_path):
     with KServeCluster("istio", 1) as cluster:
-        cluster.apply(*PREREQUISITES, build_service("m", "Knative"))
+        cluster.apply(*PREREQUISITES, build_service(build_model("v1"), mode="Knative"))
         cluster.settle()
         objects = cluster.api.objects.copy()
     assert ask(tmp_path, list(objects.values()), "wait", "isvc/m").code == 0

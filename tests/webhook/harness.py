@@ -11,7 +11,7 @@ import aiohttp
 
 from e2e.bed import ports
 from ingressctl.cluster.webhook.options import WebhookOptions
-from tests.apiserver import replica
+from tests.apiserver import builders, replica
 
 HOST = "ingressctl-webhook.kserve.svc"
 
@@ -115,3 +115,8 @@ async def running_webhooks(kubeconfig, config=None, *, wait=True, **options):
         if wait:
             await caller.wait_for_readiness()
         yield caller
+
+
+def service(namespace="team-a", labels=None, **predictor):
+    obj = builders.service("iris", namespace, labels=labels or {})
+    return {**obj, "spec": {"predictor": {"sklearn": {"storageUri": "s3://m/iris"}, **predictor}}}

@@ -7,8 +7,7 @@ from ingressctl.api.kserve import route_pins
 from ingressctl.api.kserve.route_labels import SERVICE_LABEL
 from ingressctl.core.settings import Settings
 from tests.apiserver import replica
-from tests.webhook.harness import running_webhooks
-from tests.webhook.test_server import service
+from tests.webhook.harness import running_webhooks, service
 
 STABLE = {"latestRevision": False, "revisionName": "iris-predictor-00001", "percent": 100}
 

@@ -16,16 +16,11 @@ from ingressctl.reconcile.admission import decisions
 from ingressctl.reconcile.resources import rbac
 from tests.access import builders as access
 from tests.apiserver import builders, replica
-from tests.webhook.harness import apply_patch, build_review, running_webhooks, until
+from tests.webhook.harness import apply_patch, build_review, running_webhooks, service, until
 from tools import chart
 
 JSON = {"Content-Type": "application/json"}
 MODE = "serving.kserve.io/deploymentMode"
-
-
-def service(namespace="team-a", labels=None, **predictor):
-    obj = builders.service("iris", namespace, labels=labels or {})
-    return {**obj, "spec": {"predictor": {"sklearn": {"storageUri": "s3://m/iris"}, **predictor}}}
 
 
 def runtime(name, priority):

@@ -5,10 +5,10 @@ from collections import Counter
 import pytest
 
 from ingressctl.api.kserve.rollouts import read_progress
+from tests.simulator.admitted_edits import build_model, build_service, start
 from tests.simulator.kserve import rollouts
 from tests.simulator.manifests import SERVICE, Desired
 from tests.simulator.pods import NEVER
-from tests.simulator.test_refusals import build_model, build_service, start
 
 HOST = Desired("", "").format_host(SERVICE.name)
 

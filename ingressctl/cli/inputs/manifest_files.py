@@ -19,7 +19,7 @@ from ingressctl.cli.exit_status import CommandError
 from ingressctl.cli.inputs import git_repository
 from ingressctl.cli.inputs.loaded_manifests import LoadedManifests as LoadedManifests  # noqa: PLC0414
 from ingressctl.cli.inputs.loaded_manifests import UnitIndex
-from ingressctl.cli.inputs.repository import kustomize, reader, rendering, trees
+from ingressctl.cli.inputs.repository import reader, rendering, trees
 from ingressctl.cli.inputs.repository.trees import WorkTree
 from ingressctl.cluster.client.kubeconfig.paths import list_search_paths
 from ingressctl.core.results.outcome import Origin
@@ -35,7 +35,6 @@ JSON_LIMIT = 512 << 20
 """Size limits in bytes. JSON gets more because whole-cluster dumps use it."""
 
 URL_SECONDS = 15
-KUSTOMIZE_SECONDS = kustomize.SECONDS
 STDIN = "-"
 DEFAULT_SETTINGS = ReadSettings()
 

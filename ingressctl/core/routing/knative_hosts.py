@@ -153,14 +153,6 @@ def list_local_hosts(
     return (f"{short}.svc.{reader.settings.cluster_domain}", f"{short}.svc", short)
 
 
-def get_scheme(labels: Mapping[str, str], *, reader: Reader) -> str:
-    """Return http if cluster-local, https if TLS is on, or else the configured scheme."""
-    if is_local(labels, reader=reader):
-        return "http"
-    settings = load_network_config(reader)
-    return "https" if settings.tls else settings.scheme
-
-
 def load_network_config(reader: Reader) -> NetworkConfig:
     """Return the parsed config-network, or the defaults if it does not exist."""
     return network_config.parse_network(read_config_pairs("config-network", reader))

@@ -30,32 +30,6 @@ NOT_OWNED_CODE = codes.OBJECT_NOT_OWNED
 _FOREIGN_CODES = (NOT_OWNED_CODE, codes.KSERVE_OVERWRITES_ROUTE)
 
 
-def add_generated_routes(
-    base: Snapshot,
-    settings: Settings,
-    *,
-    now: datetime,
-    providers: Mapping[str, Provider],
-    written: Iterable[Raw] = (),
-    whole: bool = False,
-) -> Snapshot:
-    """Return the base with the routes that its services would have.
-
-    `written` holds the objects that will be overlaid. Only the services among them are reconciled,
-    unless `whole` is set or `written` includes an object that any service may read. Such objects,
-    for example a ConfigMap, are also used if the base lacks them.
-    """
-    inputs = {ref_of(obj): obj for obj in written}
-    sources = engine.select_sources(settings)
-    added = (obj for ref, obj in inputs.items() if not (ref.group_kind in sources or base.get(ref)))
-    simulation, _ = _simulate(
-        base.overlay(added), inputs, settings, now, providers, whole=whole, is_complete=False
-    )
-    kinds = _list_route_kinds(simulation, providers)
-    routes = (obj for obj in _list_generated(simulation, base, inputs) if is_routing(obj, kinds))
-    return base.overlay((*_adopt_routes(simulation, base), *routes)) if simulation.steps else base
-
-
 def deploy_base(
     overlaid: Overlay,
     settings: Settings,

@@ -30,13 +30,6 @@ GROUP = "gateway.networking.k8s.io"
 GATEWAY: Kind = (GROUP, "Gateway")
 NAMESPACE_NAME = namespace_selectors.NAME_LABEL
 
-ASSUMED_LISTENER: Mapping[str, Any] = {
-    "name": "",
-    "protocol": "HTTP",
-    "allowedRoutes": {"namespaces": {"from": "All"}},
-}
-"""The listener assumed for a Gateway that is not in the snapshot."""
-
 
 class Attachment(Record):
     """A listener that accepts the route. `port` is 0 if it is unknown."""

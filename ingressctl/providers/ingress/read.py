@@ -39,8 +39,6 @@ from ingressctl.providers.ingress.nginx_annotations import Annotations
 from ingressctl.providers.ingress.paths import IngressPath
 
 DEFAULT_CLASS = "ingressclass.kubernetes.io/is-default-class"
-ROUTING_ANNOTATIONS = tuple(sorted(nginx_annotations.READ_ANNOTATIONS))
-"""The annotations of Ingress controllers that the table reflects."""
 
 
 @dataclass(slots=True)

@@ -21,7 +21,6 @@ from ingressctl.finding_codes import codes
 from ingressctl.reconcile.resources import kinds
 from ingressctl.sources import registry
 
-ADMITTED_KINDS = frozenset(registry.ADMISSION)
 REJECTION_CODES = frozenset(
     {codes.UNSUPPORTED_API_VERSION, codes.WRONG_FIELD_TYPE, codes.REJECTED_AT_ADMISSION}
 )

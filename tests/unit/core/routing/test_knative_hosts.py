@@ -66,7 +66,6 @@ def test_cluster_local_label_uses_the_default_template() -> None:
     assert host(world) == "iris-predictor-team-a.x.org"
     local = {knative_hosts.VISIBILITY: "cluster-local"}
     assert host(world, local) == "iris-predictor.team-a.svc.cluster.local"
-    assert knative_hosts.get_scheme(local, reader=world) == "http"
 
 
 def test_tags_by_template() -> None:
@@ -84,9 +83,7 @@ def test_legacy_spelling_of_the_network_map() -> None:
     assert host(reads({"x.org": ""}, {"domainTemplate": "{{.Name}}.{{.Domain}}"})) == (
         "iris-predictor.x.org"
     )
-    assert (
-        knative_hosts.get_scheme({}, reader=reads({"x.org": ""}, {"autoTLS": "Enabled"})) == "https"
-    )
+    assert knative_hosts.load_network_config(reads({"x.org": ""}, {"autoTLS": "Enabled"})).tls
 
 
 def test_errors_name_the_invalid_setting() -> None:

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import json
 import random
-from collections.abc import Iterable
 from datetime import UTC, datetime
 from pathlib import Path
 from typing import Any
@@ -37,14 +36,12 @@ def read(name: str) -> list[Document]:
 
 def base(*more: str) -> Snapshot:
     names = ("base/config.yaml", *more)
-    world = Snapshot.of(item.obj for name in names for item in read(name))
-    return directory_base.add_generated_routes(
-        world, Settings(), now=NOW, providers=PROVIDERS, written=_all(more)
-    )
+    return deploy(Snapshot.of(item.obj for name in names for item in read(name)), Settings())
 
 
-def _all(names: Iterable[str]) -> list[Raw]:
-    return [item.obj for name in names for item in read(name)]
+def deploy(world: Snapshot, settings: Settings) -> Snapshot:
+    laid = overlay.build(world, [], namespace="default")
+    return directory_base.deploy_base(laid, settings, now=NOW, providers=PROVIDERS, whole=True).base
 
 
 def show(
@@ -110,14 +107,7 @@ def test_overlay_keeps_server_metadata_and_takes_the_rest_from_the_file() -> Non
 
 
 def test_configuration_change_lists_the_affected_services() -> None:
-    (model,) = read("model.yaml")
-    world = directory_base.add_generated_routes(
-        Snapshot.of([item.obj for item in read("base/config.yaml")] + [model.obj]),
-        Settings(),
-        now=NOW,
-        providers=PROVIDERS,
-        written=[model.obj],
-    )
+    world = base("model.yaml")
     texts = ["inferenceservice-config.ingress.ingressDomain=x.org"]
     (section,) = show(
         world, list(config_overrides.build_documents(texts, world, Settings()))
@@ -330,13 +320,8 @@ def running(*objects: Raw) -> Snapshot:
     """A converged cluster in which graph routers can be created."""
     (config,) = base().list(("", "ConfigMap"))
     data = {**config["data"], "router": json.dumps(builders.ROUTER)}
-    return directory_base.add_generated_routes(
-        base().overlay([{**config, "data": data}, *objects]),
-        Settings(write=frozenset({"routes", "workloads"})),
-        now=NOW,
-        providers=PROVIDERS,
-        written=objects,
-    )
+    settings = Settings(write=frozenset({"routes", "workloads"}))
+    return deploy(base().overlay([{**config, "data": data}, *objects]), settings)
 
 
 def test_waiting_graph_is_created_with_its_service() -> None:

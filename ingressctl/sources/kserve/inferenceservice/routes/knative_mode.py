@@ -112,6 +112,7 @@ def _has_outdated_tags(context: RoutingContext) -> bool:
 
 
 def _keep_stored_route(selection: Selection) -> Selection:
+    """Write only the ExternalName alias, and prune none of the stored routes."""
     return replace(
         selection, routes=(knative_routes.build_alias(selection.context),), keep=KEEP_ALL
     )

@@ -174,8 +174,8 @@ def count_kept(split: Split, size: Size) -> int:
     return min(max(fair, carriers + spare - next_size), carriers)
 
 
-def hand_over(split: Split, size: Size, pods: int, now: datetime) -> tuple[Size, bool]:
-    """Record that the giver must shrink to `pods`, and return whether it is capped.
+def hand_over(split: Split, size: Size, pods: int, now: datetime) -> tuple[Size, bool, Scale]:
+    """Shrink the giver to `pods`. Return the record, whether it is capped, and the taker's scale.
 
     Under load, an autoscaler keeps a pod below any minimum, or takes it back until it has seen the
     lower share for one window. A longer cap would hide a load that rises.
@@ -195,15 +195,11 @@ def hand_over(split: Split, size: Size, pods: int, now: datetime) -> tuple[Size,
         capped_until = min(handover.capped_until, now + split.window)
         handover = replace(handover, freed_at=now, capped_until=capped_until)
     is_capped = handover.capped_until is not None and now < handover.capped_until
-    return replace(size, handover=handover), is_capped
-
-
-def count_held(size: Size, giver: Pool) -> int:
-    """Return the room that the giver holds. A pod that its autoscaler has taken back is its own."""
-    handover = size.handover
-    if handover is None:
-        return giver.placed
-    return handover.pods if handover.freed_at else max(giver.placed, handover.pods)
+    # A pod that the giver's autoscaler has taken back does not count against the taker.
+    held = handover.pods if handover.freed_at else max(giver.placed, handover.pods)
+    asked = limit_growth(split, size, goal, taker, held)
+    scale = scale_taker(split, size, taker, asked, is_waiting=is_capped)
+    return replace(size, handover=handover), is_capped, scale
 
 
 def limit_growth(split: Split, size: Size, pods: int, own: Pool, others: int) -> int:

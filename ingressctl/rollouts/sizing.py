@@ -4,12 +4,12 @@ A rollout sets minima. Above them, each version follows its autoscaler up to the
 The first row that applies gives the state, and `room` then takes the pods of an idle version:
 
     State       When                              Stable's minimum    Canary's minimum
-    LAST_POD    one pod, and `maxSurge: 0`        see `last_pod`
-    RELEASING   the rollout is over               the need, briefly   one pod, for debugging
-    ONE_POD     the need is one pod               the owner's         one pod, until it has started
-    RETURNING   the share is above the weight     the need            what its share takes
-    EXCHANGING  room is short; see `exchange`     what room allows    what room allows
-    SURGING     otherwise                         the need            its weight's part of the need
+    last pod    one pod, and `maxSurge: 0`        see `last_pod`
+    releasing   the rollout is over               the need, briefly   one pod, for debugging
+    one pod     the need is one pod               the owner's         one pod, until it has started
+    returning   the share is above the weight     the need            what its share takes
+    exchanging  room is short; see `exchange`     what room allows    what room allows
+    surging     otherwise                         the need            its weight's part of the need
 
 A rollout *rests* once no traffic has moved for `LONG_WAIT`, or for one autoscaler window if one
 version has all of it. The need then follows the autoscalers down, and only a stable version that
@@ -20,7 +20,6 @@ load. So one window after it is lowered, a short rest begins, and the need is me
 from __future__ import annotations
 
 from datetime import datetime
-from enum import Enum, auto
 from operator import floordiv
 
 from ingressctl.api.kserve.rollout_sizes import Basis, Scale, Size
@@ -32,52 +31,27 @@ from ingressctl.rollouts import exchange, last_pod, need, room
 from ingressctl.rollouts.pools import Sizing, Split, count_part, divide_up
 
 
-class State(Enum):
-    """The rows of the table above."""
-
-    LAST_POD = auto()
-    RELEASING = auto()
-    ONE_POD = auto()
-    RETURNING = auto()
-    EXCHANGING = auto()
-    SURGING = auto()
-
-
 def decide(split: Split, stored: Size | None, now: datetime) -> Sizing:
     """Return the sizes and the share. `stored` may belong to an earlier model's rollout."""
     size = _observe(split, stored or Size(0), now)
-    match find_state(split, size):
-        case State.LAST_POD:
-            result = last_pod.decide(split, size, now)
-        case State.RELEASING:
-            result = _release(split, size, now) if stored else _leave(split)
-        case State.ONE_POD:
-            has_record = stored or (split.has_scaled_followers and split.weight)
-            first_pod = None if split.has_started else Scale(1)
-            result = Sizing(split.weight, size if has_record else None, canary=first_pod)
-        case State.RETURNING:
-            result = _return(split, size, now)
-        case State.EXCHANGING:
-            result = _advance(split, _exchange(split, size, now), now)
-        case State.SURGING:
-            result = _advance(split, _surge(split, size), now)
+    if _is_exchanging_last_pod(split, size):
+        result = last_pod.decide(split, size, now)
+    elif not (split.is_open or split.served):
+        result = _release(split, size, now) if stored else _leave(split)
+    elif size.needed == 1 and split.has_no_spare and not (split.served or size.exchange_at):
+        result = last_pod.decide(split, size, now)
+    elif size.needed == 1:
+        has_record = stored or (split.has_scaled_followers and split.weight)
+        first_pod = None if split.has_started else Scale(1)
+        result = Sizing(split.weight, size if has_record else None, canary=first_pod)
+    elif split.is_returning:
+        result = _return(split, size, now)
+    else:
+        step = _exchange(split, size, now) if size.exchange_at else _surge(split, size)
+        result = _advance(split, step, now)
     if not split.can_scale:
         return _complete(split, Sizing(result.share, result.size, wait=result.wait), now)
     return _complete(split, room.assign(split, result, now), now)
-
-
-def find_state(split: Split, size: Size) -> State:
-    """Return the state for a size that is up to date."""
-    if _is_exchanging_last_pod(split, size):
-        return State.LAST_POD
-    if not (split.is_open or split.served):
-        return State.RELEASING
-    if size.needed == 1:
-        has_both = split.served or size.exchange_at
-        return State.LAST_POD if split.has_no_spare and not has_both else State.ONE_POD
-    if split.is_returning:
-        return State.RETURNING
-    return State.EXCHANGING if size.exchange_at else State.SURGING
 
 
 def _is_exchanging_last_pod(split: Split, size: Size) -> bool:
@@ -158,12 +132,9 @@ def _surge(split: Split, size: Size) -> Sizing:
 
 def _exchange(split: Split, size: Size, now: datetime) -> Sizing:
     """Shrink the stable version by the traffic that it has lost, and give the canary that room."""
-    stable, canary, kept = split.stable, split.canary, exchange.count_kept(split, size)
-    size, is_capped = exchange.hand_over(split, size, kept, now)
-    kept = exchange.limit_growth(split, size, kept, stable, canary.placed)
-    held = exchange.count_held(size, stable)
-    asked = exchange.limit_growth(split, size, size.wanted, canary, held)
-    taker = exchange.scale_taker(split, size, canary, asked, is_waiting=is_capped)
+    kept = exchange.count_kept(split, size)
+    size, is_capped, taker = exchange.hand_over(split, size, kept, now)
+    kept = exchange.limit_growth(split, size, kept, split.stable, split.canary.placed)
     return Sizing(_limit_share(split, size), size, Scale(kept, is_capped), taker)
 
 
@@ -256,12 +227,10 @@ def _return(split: Split, size: Size, now: datetime) -> Sizing:
         asked = exchange.limit_growth(split, size, needed, stable, canary.placed)
         return Sizing(share, size, Scale(asked), giver)
 
-    size, is_capped = exchange.hand_over(split, size, kept, now)
+    size, is_capped, taker = exchange.hand_over(split, size, kept, now)
     giver = Scale(giver.pods, is_capped)
     if _is_resting(size, now) and not canary.is_fixed:
         giver = _lower(giver, canary.minimum) or giver
-    asked = exchange.limit_growth(split, size, needed, stable, exchange.count_held(size, canary))
-    taker = exchange.scale_taker(split, size, stable, asked, is_waiting=is_capped)
     subject = f"the stable version's pods ({stable.ready} of {needed} are ready)"
     if stable.shortage:
         subject += f": {stable.shortage}"

@@ -63,23 +63,17 @@ def decide(split: Split, size: Size, now: datetime) -> Sizing:
     if size.is_stable_restarting and not split.stable.ready:
         return _run_stable(split, size, now)
     size = replace(size, handover=None, outage_since=None)
-    return _prepare(split, Sizing(0, size if split.is_open else None, canary=STOPPED))
+    if not split.is_open:
+        return Sizing(0, canary=STOPPED)
+    if split.is_wanted and split.may_stop_stable:
+        return Sizing(0, size, canary=STOPPED, is_stop_due=True)
+    return Sizing(0, size, canary=STOPPED, wait=_CONSENT if split.is_wanted else _NO_STEP)
 
 
 def _may_keep_pod(split: Split) -> bool:
     """A canary that serves keeps its pod when it is replaced by anything but its owner's edit."""
     is_replaced = split.is_returning and split.is_gradual and not split.weight
     return split.is_open and split.is_wanted and not (is_replaced and split.may_stop_canary)
-
-
-def _prepare(split: Split, result: Sizing) -> Sizing:
-    if not split.is_open:
-        return result
-    if not split.is_wanted:
-        return replace(result, wait=result.wait or _NO_STEP)
-    if split.may_stop_stable:
-        return replace(result, is_stop_due=True)
-    return replace(result, wait=result.wait or _CONSENT)
 
 
 def _run_canary(split: Split, size: Size, now: datetime) -> Sizing:
@@ -106,7 +100,11 @@ def _run_stable(split: Split, size: Size, now: datetime) -> Sizing:
     subject = "the stable version to start again"
     wait = Wait(Reason.STABLE, f"{subject}: {stable.shortage}" if stable.shortage else subject)
     scale = STOPPED if due else Scale(max(stable.limit(size.fitting_pods), 1), is_capped=True)
-    return _prepare(split, Sizing(0, size, scale, STOPPED, wait, due))
+    # The next model can share a Deployment with the earlier one, whose pod would keep the room.
+    canary = split.canary
+    has_left = not canary.ready and (canary.is_stopped or not canary.placed)
+    is_due = has_left and split.is_open and split.is_wanted and split.may_stop_stable
+    return Sizing(0, size, scale, STOPPED, wait, due, is_stop_due=is_due)
 
 
 def _wait_for_room(size: Size, others: int, own: int, now: datetime) -> datetime | None:

@@ -67,6 +67,17 @@ def test_the_gap_ends_if_no_node_fits_the_new_pod(setup):
 
 
 @in_each_setup
+@pytest.mark.parametrize("seconds", tiers.sample([400, 100, 0]))
+def test_the_next_model_gets_the_only_pod_from_the_one_before(setup, seconds):
+    with scenes.start(setup, ONLY_POD, nodes=1) as scene:
+        scene.enter_gap()
+        scene.cluster.run(seconds)
+        scene.apply("model", "good")
+        assert scene.count_down(600) <= 2 * RESTART_SECONDS
+        assert (scene.requested, scene.team.shares) == ({"v3": 1}, {"v3": 100})
+
+
+@in_each_setup
 def test_a_model_that_loads_slowly_is_awaited(setup):
     with scenes.start(setup, ONLY_POD, quota=1) as scene:
         scene.apply("model", "good")

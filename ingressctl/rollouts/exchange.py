@@ -90,14 +90,18 @@ def _find_lack(split: Split, size: Size) -> Lack | None:
 
 
 def _time_pending_pods(split: Split, size: Size, now: datetime) -> Size:
-    is_pending = _find_lack(split, size) is Lack.NODE
+    """The stable version's reserve counts too, because its Pending pods keep it unready."""
+    stable = split.stable
+    is_reserve = split.served and not size.exchange_at and stable.placed >= _count_fair(split, size)
+    lacks = (_find_lack(split, size), is_reserve and stable.shortage and stable.shortage.lack)
+    is_pending = Lack.NODE in lacks and not split.is_returning
     since = (size.unschedulable_since or now) if is_pending else None
     return replace(size, unschedulable_since=since)
 
 
 def _find_cause(split: Split, size: Size, now: datetime) -> Exchange | None:
     """Return the exchange that starts now, or the running one with the room that is left."""
-    canary, shortage = split.canary, split.canary.shortage
+    canary, shortage = split.canary, split.canary.shortage or split.stable.shortage
     if split.has_no_spare:
         return BY_PLAN
     if not canary.placed:
@@ -166,7 +170,8 @@ def count_kept(split: Split, size: Size) -> int:
         return max(fair, carriers - stable.ready) if stable.placed > stable.ready else fair
     planned, canary = _count_planned_spare(split, size), split.canary
     if size.exchange.keeps_pending and not (planned or canary.shortage):  # no pod waits for room
-        return max(fair, size.handover.pods if size.handover else carriers)
+        held = size.handover.pods if size.handover else min(split.stable.placed, carriers)
+        return max(fair, held)
     spare = min(filter(None, (size.exchange.surge, planned)), default=1)
     next_size = min(max(size.wanted, 1), canary.ready + (spare if planned else 1))
     if _is_under_quota(size) and _is_pausing(split):

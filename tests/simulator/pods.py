@@ -412,6 +412,7 @@ class Pods:
             "updatedReplicas": sum(pods in current for pods in created),
             "readyReplicas": ready,
             "availableReplicas": ready,
+            "unavailableReplicas": len(sets) - ready,
             "conditions": [
                 self._stamp(deployment, {"type": "Available", "status": str(ready >= size)}),
                 self._stamp(deployment, {"type": "Progressing", **progress}),

@@ -85,6 +85,8 @@ class Size(msgspec.Struct, frozen=True, omit_defaults=True, rename="camel"):
     ready: int = 0
     wanted: int = 0
     """The canary's ready pods, and those that its weight takes."""
+    is_adopted: bool = False
+    """Whether the canary's share is older than this record, and stays while its pods start."""
     missing: int = 0
     """The ready pods that the stable version lacks for all traffic."""
     settled_share: int | None = None

@@ -1,7 +1,11 @@
 """A weight in the spec follows the same rule as a plan's step."""
 
+from dataclasses import replace
+
 import pytest
 
+from ingressctl.api.switches import Switch
+from ingressctl.core.compat.differences import Compat
 from tests import tiers
 from tests.simulator.twins import scenes
 
@@ -88,6 +92,47 @@ def test_an_abort_does_not_wait_for_pods(setup):
         assert scene.team.shares == {"v1": 100}
         scene.cluster.run(300)
         assert scene.ready["v1"] == 4
+
+
+def test_a_revision_whose_minimum_does_not_fit_gets_the_pods_of_its_share():
+    with scenes.start("alone-Knative", {}, load=4, bounds=(4, 12), quota=5) as scene:
+        set_weight(scene, 10)
+        scene.cluster.run(300)
+        assert (scene.requested, scene.team.shares["v2"]) == ({"v1": 4, "v2": 1}, 10)
+
+
+def test_a_canary_that_loses_a_pod_gives_up_the_traffic_of_that_pod():
+    with scenes.start("alone-Standard", {}, load=8, bounds=BY_MINIMUM) as scene:
+        set_weight(scene, 50)
+        scene.cluster.run(300)
+        scene.cluster.pods.evict("v2", 2)
+        assert (scene.count_overloaded(40) <= 8, scene.team.shares["v2"]) == (True, 25)
+
+
+def restart_with(scene, installation):
+    scene.cluster.crash()
+    scene.cluster.installation = installation
+    scene.cluster.start()
+
+
+@pytest.mark.parametrize(
+    ("load", "bounds", "room"),
+    [(4, BY_LOAD, {}), (8, BY_MINIMUM, {"quota": 9}), (8, BY_MINIMUM, {"nodes": 9})],
+)
+def test_a_split_that_was_sized_as_kserve_does_keeps_its_pods_and_its_share(load, bounds, room):
+    with scenes.start("alone-Standard", {}, load=load, bounds=bounds, **room) as scene:
+        current = scene.cluster.installation
+        off = (Switch.GRADUAL_STABLE_SCALE_DOWN, Switch.SPLIT_IN_CLUSTER)
+        compat = Compat.parse(",".join(("better", *(f"-{item.label}" for item in off))))
+        restart_with(scene, replace(current, changes={**current.changes, "compat": compat}))
+        split_at(scene, 50)
+        pods = set(scene.cluster.pods.list_all())
+
+        restart_with(scene, current)
+        samples = scene.watch(1200)
+        assert {percent for sample in samples for _, percent in sample.shares} == {50}
+        assert pods <= set(scene.cluster.pods.list_all())
+        assert (scene.requested, samples[-1].is_ready) == (scene.ready, True)
 
 
 def test_a_canary_at_0_gives_way_and_returns():

@@ -11,7 +11,7 @@ from collections.abc import Callable, Sequence
 from ingressctl.api.formats.mappings import get_mapping, list_items
 from ingressctl.api.kserve.inferenceservices import Canary, Component
 from ingressctl.api.kserve.rollout_plans import Surge
-from ingressctl.api.kserve.rollout_sizes import STOPPED, Scale
+from ingressctl.api.kserve.rollout_sizes import STOPPED, Scale, Size
 from ingressctl.api.kserve.rollouts import Progress
 from ingressctl.api.records import replace
 from ingressctl.api.traffic import FULL_PERCENT
@@ -44,6 +44,8 @@ class _Member(Value, frozen=True):
     minimum: int = 0
     """Its own `minReplicas`."""
     is_leaving: bool = False
+    kept: int = 0
+    """The share that it keeps while its further pods start."""
 
     @property
     def part(self) -> int:
@@ -143,11 +145,23 @@ def _size(
 ) -> tuple[Outcome, Progress | None]:
     members = _hold_rising(members, stored.size.needed if stored and stored.size else 1)
     split, sizing = _decide(scope, stored, members)
+    if sizing.size:
+        is_adopted = _is_adopted(split, stored.size if stored else None, sizing)
+        sizing = replace(sizing, size=replace(sizing.size, is_adopted=is_adopted))
+    if sizing.size and sizing.size.is_adopted:
+        members = [replace(item, kept=min(item.served, item.weight)) for item in members]
     _yield_room(scope, split.canary if split.canary.lacks_room else split.stable, idle)
     name = max(members, key=lambda item: item.part).name
     kept = hand_steps.record(name, split, sizing)
     own_spec = model_identity.hash_own_spec(scope, name)
     return _build(scope, build, members, sizing), kept and replace(kept, own_spec=own_spec)
+
+
+def _is_adopted(split: Split, before: Size | None, sizing: Sizing) -> bool:
+    """An upgrade or a takeover lowers no share, unless the canary lacks room or loses a pod."""
+    if sizing.share >= min(split.served, split.weight) or split.canary.shortage:
+        return False
+    return before is None or (before.is_adopted and split.canary.ready >= before.ready)
 
 
 def _hold_rising(members: Sequence[_Member], needed: int) -> Sequence[_Member]:
@@ -172,9 +186,18 @@ def _decide(
     step, before = hand_steps.build(scope, stored, weight, served, is_moving=is_moving)
     pool = _join(members, before.size.needed if before.size else 1)
     split = sizes.build_split(scope, pool, step, before, *(item.deployment for item in members))
-    if split_bypass.is_bypassed(scope.service, scope.reader):
+    if _must_keep_predictor(scope, split):
         split = replace(split, max_surge=Surge("100%"))  # the predictor has more than its share
     return split, hand_steps.decide(scope, split, step, before)
+
+
+def _must_keep_predictor(scope: ServiceScope, split: Split) -> bool:
+    """Callers move only while the service is ready, so they cannot wait for it to grow back."""
+    service, reader = scope.service, scope.reader
+    has_shrunk = split.served and split.stable.ready < split.stable.minimum
+    if has_shrunk and split_bypass.is_moving(service, reader):
+        return False
+    return split_bypass.is_bypassed(service, reader)
 
 
 def _join(members: Sequence[_Member], needed: int) -> Pool:
@@ -206,7 +229,8 @@ def _build(
     """Build the service with each canary's part of the pool's share and size."""
     sizes.scale_predictor(scope, sizing.stable)
     service, frozen = scope.service, set()
-    for item, share in zip(members, _divide_share(members, sizing), strict=True):
+    for item, given in zip(members, _divide_share(members, sizing), strict=True):
+        share = max(given, item.kept)
         is_listed = any(entry.predictor.name == item.name for entry in service.canaries)
         if not (is_listed or share):
             continue

@@ -207,14 +207,20 @@ def read_deployment(scope: ServiceScope, name: str) -> Pool:
     return Pool(
         ready=ready,
         placed=max(placed, ready),
-        desired=desired.get(
-            "replicas", workload_progress.count_pods(deployment, "updatedReplicas")
-        ),
+        desired=desired.get("replicas", _count_requested(deployment)),
         shortage=pod_health.find_shortage(health, refusal.get("message") or ""),
         terminating=overdue,
         failure=pod_health.find_start_failure(pods),
         is_stopped=desired.get("replicas") == 0 and not has_keda,
     )
+
+
+def _count_requested(deployment: Raw) -> int:
+    """Count the pods of the current template, including those that a quota has refused."""
+    unavailable = workload_progress.count_pods(deployment, "unavailableReplicas")
+    total = workload_progress.count_pods(deployment) + unavailable
+    requested = total - workload_progress.count_old_pods(deployment)
+    return max(requested, workload_progress.count_pods(deployment, "updatedReplicas"))
 
 
 def is_handing_over(scope: ServiceScope, stored: Progress) -> bool:

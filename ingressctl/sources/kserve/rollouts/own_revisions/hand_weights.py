@@ -42,9 +42,13 @@ def reconcile(
     trial = replace(scope, draft=StatusDraft.of(service, scope.reader))
     versions, *_ = steering.observe(trial, hand_steps.build_idle(_NAME), build(trial).children)
     stable, latest, routing = versions.stable, versions.latest, versions.routing
-    is_latest_ready = latest.name == get_text(routing, "status", "latestReadyRevisionName")
+    # A revision whose minimum does not fit becomes ready only once it has been sized.
+    has_no_other = get_text(routing, "status", "latestReadyRevisionName") in (
+        stable.name,
+        latest.name,
+    )
     served = route_pins.sum_share(routing, latest.name)
-    if not (stable.raw and is_latest_ready and (weight or served)) or latest.name == stable.name:
+    if not (stable.raw and has_no_other and (weight or served)) or latest.name == stable.name:
         return None
 
     is_moving = not revision_traffic.is_final(scope, routing)

@@ -60,6 +60,9 @@ def count_lack(run, tick):
     """Return how many more pods than its twin the service may lack for its load."""
     progress, sample = run.moments[tick].progress, run.samples[tick]
     recovery, load = _count_recovery_seconds(run), sample.load
+    if not sample.ready:  # no rounding explains an outage
+        is_excused = _is_down_by_consent(run, tick) or _count_lost(run, tick)
+        return load if is_excused or _starts_cold(run, tick) else 0
     # A share is a whole percentage. An autoscaler reports whole pods, so the need can be one short.
     rounding = load / 100
     if _is_moving(run, tick):
@@ -127,6 +130,8 @@ def count_final_pods(run, twin):
     is_rejected = progress is not None and progress.phase == "RolledBack"
     has_old_pod = run.history.setup.endswith("Standard") and len(run.kinds) > 1
     rejected = (1 + has_old_pod) if is_rejected and not sample.is_room_full else 0
+    if is_rejected and run.history.setup == "beside-Standard":  # only KServe can stop that pod
+        rejected = max(rejected, 1)
     return rejected + max(count_asked(run, -1) - twin.samples[-1].largest, 0)
 
 
@@ -146,12 +151,14 @@ def may_fill_quota(run, tick):
 
 def may_be_unready(run, tick):
     """A service is unready while a pod that it asks for loads or has no room."""
-    sample, recovery = run.samples[tick], _count_recovery_seconds(run)
-    if _is_down_by_consent(run, tick) or _has_moved(run, tick, recovery):
+    sample = run.samples[tick]
+    is_blocked = sample.is_short_of_room or (sample.is_quota_full and "beside" in run.history.setup)
+    if not (is_blocked or sample.is_any_starting):
+        return False
+    if _is_down_by_consent(run, tick) or _has_moved(run, tick, _count_recovery_seconds(run)):
         return True
     if _has_happened(run, tick, *EDITS, "load", "room", "evict", "crash", "abort"):
         return True
-    is_blocked = sample.is_short_of_room or (sample.is_quota_full and "beside" in run.history.setup)
     return is_blocked and _is_moving(run, tick)
 
 
@@ -186,6 +193,8 @@ def _is_down_by_consent(run, tick):
         seconds += DEFAULT_OUTAGE_TIMEOUT.total_seconds()
     elif not kinds.isdisjoint(UNSTARTABLE):
         seconds += GIVE_UP_SECONDS
+    if run.history.load_seconds > DEADLINE_SECONDS and run.history.setup.endswith("Knative"):
+        seconds += DEADLINE_SECONDS  # Knative replaces the first pod, which is too slow
     recent = _list_recent(run.moments, tick, seconds)
     sizes = (moment.progress and moment.progress.size for moment in recent)
     holders = {
@@ -216,7 +225,15 @@ def _count_lost(run, tick):
         size = moment.progress and moment.progress.size
         is_limited = sample.room <= 2 * count_asked(run, before) or "maxSurge" in moment.plan
         lost += (event.kind != "abort") + (size.missing if size and is_limited else 0)
-    return lost
+    return lost + _count_stuck_terminating(run, tick)
+
+
+def _count_stuck_terminating(run, tick):
+    """A pod that does not terminate keeps the room in which its replacement would load."""
+    if not _has_happened(run, tick, "slow stop", seconds=MAX_STEP_SECONDS):
+        return 0
+    recent = _list_recent(run.samples, tick, _count_recovery_seconds(run))
+    return max(item.terminating * (item.created + item.terminating >= item.room) for item in recent)
 
 
 def _has_rolling_update(run, tick):

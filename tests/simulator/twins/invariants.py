@@ -5,7 +5,8 @@
 - It has at most twice the twin's pods, and in the end no more than the twin.
 - It is Ready and has room for an edit whenever the twin does.
 
-`runs` checks that it ends, or names a remedy that ends it, and that it then writes nothing.
+`runs` checks that it ends, or names a remedy that ends it, that it then writes nothing, and that an
+urgent fix serves.
 """
 
 from contextlib import suppress
@@ -18,7 +19,7 @@ LAG_TICKS = 15
 """How much later than its twin a service may react: one window of an autoscaler."""
 GRACE_TICKS = 4
 """How long a route may take to follow a pod."""
-READY_TICKS = 45
+READY_TICKS = 15
 _ONLY_WITH_A_PLAN = ("crash", "replacement", "promotion", "wait")
 
 
@@ -33,6 +34,7 @@ def run(history):
             else:
                 planned.finish()
                 planned.check_quiet()
+                planned.check_fix()
         finally:
             print(planned.log)
         seconds = len(planned.samples) * TICK_SECONDS

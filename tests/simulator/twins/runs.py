@@ -5,6 +5,7 @@ may be slow, because a twin that crashes would excuse anything.
 """
 
 import copy
+from collections import deque
 from contextlib import contextmanager
 from typing import NamedTuple
 from unittest import mock
@@ -27,6 +28,8 @@ SETTLE_SECONDS, QUIET_SECONDS = 420, 1200
 MAX_STALL_SECONDS, MAX_REMEDIES = 1400, 6
 """A rollout that stands still for longer than its longest pause must name a remedy."""
 MAX_WRITES_PER_TICK = 250
+LOOP_TICKS, MAX_LOOP_WRITES = 30, 1500
+"""A slower loop shows within two minutes."""
 ENDED = ("Succeeded", "RolledBack")
 ENDINGS = {"slow": SLOW, "wrong": WRONG, "crashing": "-crashing", "failing": "-failing"}
 METRICS = {
@@ -54,7 +57,7 @@ class Run:
         self.history, self.team, self.has_plan = history, team, has_plan
         self.cluster, self.log = team.cluster, []
         """The events so far, with the remedies and the faults that the models have caused."""
-        self.moments, self._writes, self._progress = [], 0, (None, None)
+        self.moments, self._progress = [], (None, None)
         self.bounds, self._has_traffic_since, self._synced_at = history.bounds, {}, 0
         self.fails_every_gate, self.kinds = False, {}
         """`kinds` has the kind of each new model."""
@@ -65,7 +68,7 @@ class Run:
         pods.start_seconds["v1"], pods.stop_seconds = history.load_seconds, history.stop_seconds
         self._start, self.samples = self.cluster.loop.time(), []
         self.traffic.samples, self.traffic.on_sample = self.samples, self._record
-        self._writes = len(self.cluster.api.writes)
+        self._writes = deque([len(self.cluster.api.writes)], LOOP_TICKS)
 
     @property
     def seconds(self):
@@ -115,6 +118,13 @@ class Run:
         self.traffic.on_sample = lambda: None
         if last.load and not last.ready and not self.cluster.pods.terminating:
             raise ViolationError("an uninstall leaves a pod", f"{last}: {self.progress}")
+
+    def check_fix(self):
+        """Raises ViolationError if `maxSurge: 0` has not made room for an urgent fix."""
+        team = self.team
+        is_fix = self.kinds.get(team.canary or team.predictor) == "fix"
+        if is_fix and self.history.has_no_spare and team.shares[team.predictor] != 100:
+            raise ViolationError("an urgent fix serves", f"{team.shares}: {self.progress}")
 
     def check_quiet(self):
         """Raises ViolationError if the controller keeps writing."""
@@ -186,11 +196,12 @@ class Run:
     def _record(self):
         progress, team = self.progress, self.team
         self.moments.append(Moment(self.bounds, team.plan, progress))
-        writes, self._writes = (
-            len(self.cluster.api.writes) - self._writes,
-            len(self.cluster.api.writes),
-        )
-        if writes > MAX_WRITES_PER_TICK:
+        counts = self._writes
+        counts.append(len(self.cluster.api.writes))
+        if (
+            counts[-1] - counts[-2] > MAX_WRITES_PER_TICK
+            or counts[-1] - counts[0] > MAX_LOOP_WRITES
+        ):
             raise WriteLoopError("no write loop", f"{self.cluster.api.writes[-8:]}: {progress}")
         version = team.canary or team.predictor
         if self.has_plan and progress and progress.share and progress.is_open:

@@ -27,6 +27,7 @@ class Sample(NamedTuple):
     """The size that the largest of those Deployments asks for."""
     created: int
     """The pods of all versions, apart from those that terminate."""
+    terminating: int
     running: int
     room: float
     """The pods of all versions that have a node, and how many the quota and the nodes allow."""
@@ -37,6 +38,8 @@ class Sample(NamedTuple):
     """Whether one of them lacks room, while a Deployment without traffic has a pod."""
     is_short_of_room: bool
     """Whether any pod lacks room."""
+    is_any_starting: bool
+    """Whether any pod is not ready, with or without room."""
     has_new_pod: bool
     """Whether a pod of the manifest's newest model is ready."""
     shares: tuple
@@ -86,6 +89,7 @@ class Traffic:
             ready=sum(ready[ref] for ref in serving),
             largest=max(map(pods.count_replicas, serving), default=0),
             created=pods.count_created() - len(pods.terminating),
+            terminating=len(pods.terminating),
             running=sum(not item.lacks for item in every),
             room=pods.room,
             is_slow=any(SLOW in versions[ref] for ref in serving),
@@ -94,6 +98,7 @@ class Traffic:
             is_room_full=any(item.lacks and item.deployment in serving for item in every)
             and any(not item.lacks and item.deployment not in serving for item in every),
             is_short_of_room=any(item.lacks for item in every),
+            is_any_starting=not pods.are_all_ready,
             has_new_pod=any(item.is_ready for item in pods.list_all(team.canary or team.predictor)),
             shares=tuple(sorted((ref.name, round(100 * shares[ref])) for ref in serving)),
         )

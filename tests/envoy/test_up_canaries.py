@@ -47,8 +47,8 @@ async def test_the_guide_reaches_a_standard_mode_canary(tmp_path):
         await up.until(lambda: any(map(logged.fullmatch, up.lines)))
         await call(up, "stable-iris-predictor-demo.example.com")
         await up.wait_for_log("200 GET /v1: iris, tag stable, rule ")
-        await call(up, "iris-demo.example.com", "green")
-        await up.wait_for_log("200 GET /v1: iris, ignored tag green, rule ")
+        assert "names no version" in await call(up, "iris-demo.example.com", "green")
+        await up.wait_for_log("400 GET /v1: iris, refused tag green, rule ")
         file.write_text(FIRST + BLUE.replace("trafficPercent: 0", "trafficPercent: 30"))
         await up.wait_for_log("weights of iris: iris-predictor 70%, iris-blue-predictor 30%")
 
@@ -85,6 +85,7 @@ async def test_each_edit_of_a_model_creates_a_revision(tmp_path, settings):
         for version in (2, 3):
             file.write_text(CANARY.replace("iris/2", f"iris/{version}"))
             await wait_for_backend(up, host, "latest", f"iris-predictor-0000{version}")
+            await up.up._gateway.server.wait_for_acks()  # each listener gets its routes separately
             assert f"created revision iris-predictor-0000{version}" in up.lines
             assert await call(up, host) == await call(up, host, "prev") == "iris-predictor-00001"
         await up.wait_for_log(
@@ -110,8 +111,10 @@ async def test_a_canary_without_an_earlier_revision_is_reported(tmp_path, settin
         await up.wait_for_log("tag latest of iris:")
         await call(up, "iris.demo.example.com", "prev")
         # The simulation of Serving goes on until `prev` is a second name of the only revision.
-        result = "tag prev, rule tag-prev-" if settings is SERVING else "ignored tag prev, rule "
-        await up.wait_for_log(f"200 GET /v1: iris, {result}predict ")
+        if settings is SERVING:
+            await up.wait_for_log("200 GET /v1: iris, tag prev, rule tag-prev-predict ")
+        else:
+            await up.wait_for_log("400 GET /v1: iris, refused tag prev, rule refuse-tags-predict ")
     assert any("canaryTrafficPercent has no effect" in line for line in up.lines)
     assert {line.split(":")[0] for line in up.lines if line[:4] == "tag "} == {"tag latest of iris"}
 

@@ -6,8 +6,11 @@ import re
 import shlex
 import sys
 
+import aiohttp
 import pytest
+from aiohttp import web
 
+from ingressctl.core.model import VARIANT_HEADER
 from ingressctl.core.settings import Settings
 from ingressctl.proxy.local import backends
 from tests import tiers
@@ -16,6 +19,17 @@ from tests.cli.compare_servers import ROWS, predict, serve
 from tests.envoy.local_proxy import running
 from tests.envoy.tag_guide import BLUE, CANARY, FIRST, GUIDE, KNATIVE, SERVING
 from tests.envoy.up_process import run_up
+from tests.ports import allocate_port
+
+TAG_HEADER = "Knative-Serving-Tag"
+TRANSFORMER = f"""
+  transformer:
+    containers:
+      - name: kserve-container
+        image: example.org/iris-transformer:1
+        args: [--predictor_host=iris-incluster.demo]
+        env: [{{name: PROPAGATE_HEADERS, value: {TAG_HEADER}}}]
+"""
 
 
 async def compare(up, *flags):
@@ -66,6 +80,47 @@ async def test_knative_mode_names_the_revisions_of_up(tmp_path, versions, settin
             ("iris-predictor-00001", model),
             ("iris-predictor-00003", "gs://models/iris/3"),
         ]
+
+
+@pytest.mark.parametrize("returns_variant", [True, False], ids=["", "unconfirmed"])
+@pytest.mark.parametrize("mode", ["Standard", "Knative"])
+async def test_through_a_transformer_that_forwards_the_tag(
+    tmp_path, versions, mode, returns_variant
+):
+    first, second = (FIRST, FIRST + BLUE) if mode == "Standard" else (KNATIVE, CANARY)
+    names = (
+        ("predictor", "blue_predictor", "transformer")
+        if mode == "Standard"
+        else ("predictor_00001", "predictor_00002", "transformer_00001")
+    )
+    calls, alias_port = [], allocate_port()
+
+    async def transform(request):
+        headers = {"Host": "iris-incluster.demo", TAG_HEADER: request.headers[TAG_HEADER]}
+        url = f"http://127.0.0.1:{alias_port}{request.path}"
+        async with aiohttp.request(
+            "POST", url, json=await request.json(), headers=headers
+        ) as reply:
+            calls.append(reply.headers[VARIANT_HEADER])
+            variant = {VARIANT_HEADER: calls[-1]} if returns_variant else {}
+            return web.json_response(await reply.json(), headers=variant)
+
+    (file := tmp_path / "iris.yaml").write_text(first + TRANSFORMER)
+    async with serve(transform) as address:
+        assigned = assign(**dict(zip(names, (*versions, address), strict=True)))
+        async with running(file, backends=assigned) as up:
+            up.up.backend_manager._internal_port = alias_port  # only graphs open it otherwise
+            file.write_text(second + TRANSFORMER)
+            await up.wait_for_log(f"tag {'blue' if mode == 'Standard' else 'prev'} of iris:")
+            await up.up._gateway.server.wait_for_acks()
+            done = await compare(up)
+    if returns_variant:
+        assert done.code == 1, done.err
+        assert [item["line"] for item in json.loads(done.out)["differences"]] == [3, 7]
+        assert len(set(calls)) == 2
+    else:
+        assert done.code == 2
+        assert "have the transformer copy" in done.err
 
 
 async def test_one_server_behind_both_tags_never_passes(tmp_path, versions):

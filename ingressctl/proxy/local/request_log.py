@@ -98,7 +98,7 @@ def list_logged_headers(tags: Iterable[TagRoute]) -> tuple[str, ...]:
 
 
 def _describe_tag(entry: Entry, owner: Ref, rule: str, tags: Sequence[TagRoute]) -> str:
-    """Return the tag that selects the backend, or the requested tag that was ignored."""
+    """Return the tag that selects the backend, or the one that was refused or ignored."""
     # A route belongs to the service, or to its Knative Service or the KIngress of the same name.
     own = [tag for tag in tags if owner[2:] in (tag.service[2:], tag.source[2:])]
     host = Request("", str(entry.get("host")), "").bare_host.removesuffix(".localhost")
@@ -109,11 +109,12 @@ def _describe_tag(entry: Entry, owner: Ref, rule: str, tags: Sequence[TagRoute])
         is_requested = tag.header and _get_header(entry, tag.header) == tag.tag
         if is_requested and _can_select(owner, rule, tag.tag):
             return f"tag {tag.tag}"
-    if owner.group_kind == inferencegraphs.KIND:  # its router may pass the header on
+    is_refused = rule.startswith("refuse-")
+    if owner.group_kind == inferencegraphs.KIND and not is_refused:  # its router may pass it on
         return ""
     headers = (*(tag.header for tag in own), DEFAULT_TAG_HEADER)
     requested = next(filter(None, (_get_header(entry, header) for header in headers)), "")
-    return f"ignored tag {requested}" if requested else ""
+    return f"{'refused' if is_refused else 'ignored'} tag {requested}" if requested else ""
 
 
 def _can_select(owner: Ref, rule: str, tag: str) -> bool:

@@ -20,6 +20,7 @@ from e2e.addons import manifests
 from e2e.history.service import DRAIN_SECONDS, KEY, Service, Url
 from e2e.history.steps import State
 from e2e.load.traffic import BODY, PATH
+from ingressctl.core.model import REFUSAL_HEADER, TAG_REFUSAL
 
 RATE = 60
 """The requests per second that all services share."""
@@ -70,6 +71,8 @@ def is_correct(response: Response, url: Url, has_key: bool, states: Sequence[Sta
     if response.pod:
         is_wanted = any(state.get_limit(response.version) for state in states)
         return bool(admitting) and response.status == 200 and is_wanted
+    if url.tag and TAG_REFUSAL in response.text:  # the history's transformer drops the header
+        return any(state.has_transformer or state.is_deleted for state in states)
     return len(serving) < len(states) or (response.status == 401 and admitting != serving)
 
 
@@ -138,7 +141,10 @@ class Load:
 
     async def _wait_for_success(self, url: Url) -> None:
         for _ in range(TIMEOUT_SECONDS):
-            if url.kind in self.unready or (await self._post(url, {"x-api-key": KEY})).pod:
+            if url.kind in self.unready:
+                return
+            response = await self._post(url, {"x-api-key": KEY})
+            if response.pod or response.text.startswith("The transformer"):
                 return
             await asyncio.sleep(1)
         raise TimeoutError(f"{url} does not answer")
@@ -196,7 +202,8 @@ class Load:
             async with self._session.post(address, data=BODY, headers=headers) as response:
                 is_relayed = url.kind == "graph" and response.status == 200
                 if not (is_relayed or "x-pod" in response.headers):
-                    return Response(response.status, (await response.text())[:200])
+                    text = response.headers.get(REFUSAL_HEADER) or await response.text()
+                    return Response(response.status, text[:200])
                 echoed = await response.json()
                 if echoed["path"] != PATH and not is_relayed:
                     return Response(0, f"the model received {echoed['path']}", echoed["pod"])

@@ -65,7 +65,7 @@ class Service:
         host = predictor.replace("-predictor", "")
         urls = [
             Url("service", host),
-            Url("tag", host, tag="prev" if self.mode == "Knative" else "stable"),
+            Url("tag", host, tag="latest" if self.mode == "Knative" else "stable"),
             Url("graph", f"{GRAPH}-{suffix}"),
             Url("predictor", predictor),
             Url("domain", self.domain),

@@ -78,11 +78,21 @@ def test_everyday_changes_fit_on_a_screen(preview, mode, provider):
 @pytest.mark.parametrize("provider", ["istio", "gateway_api", "contour", "envoy"])
 def test_a_standard_canary_reads_alike_on_every_provider(preview, provider):
     before, after = build_change("canary", "Standard")
+    # The default local gateway is Istio's, so only that provider adds the alias.
+    alias = [
+        "  + iris-incluster.ns.svc.cluster.local",
+        "    + /*                            iris-predictor       90%",
+        "                                    iris-blue-predictor  10%",
+        "    + Knative-Serving-Tag: blue     iris-blue-predictor",
+        "    + Knative-Serving-Tag: stable   iris-predictor",
+    ]
+    pad = "  " if provider == "istio" else ""
     assert list_route_lines(preview([before], [after], "--provider", provider).out) == [
         "  iris-ns.example.com, and 1 more host",
-        "    ~ /*                          iris-predictor       100% -> 90%  gs://m/1",
-        "                                  iris-blue-predictor    0% -> 10%  gs://m/1",
-        "    + Knative-Serving-Tag: blue   iris-blue-predictor",
+        f"    ~ /*                          {pad}iris-predictor       100% -> 90%  gs://m/1",
+        f"                                  {pad}iris-blue-predictor    0% -> 10%  gs://m/1",
+        f"    + Knative-Serving-Tag: blue   {pad}iris-blue-predictor",
+        *(alias if provider == "istio" else []),
         "  + blue-iris-predictor-ns.example.com   iris-blue-predictor",
     ]
 

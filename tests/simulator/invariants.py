@@ -8,6 +8,7 @@ from collections import Counter
 from urllib.parse import urlsplit
 
 from ingressctl.api.refs import version_of
+from ingressctl.core.model import TAG_REFUSAL
 from ingressctl.core.status import conditions
 from tests.simulator.exposure import Exposure
 from tests.simulator.health import Health
@@ -181,9 +182,14 @@ class Invariants:
             )
         return self._answers[key]
 
+    def list_unrefused(self, call):
+        """Return the answers, except the gateway's errors for a tag that it cannot deliver."""
+        answers = self.send(call)
+        return [item for item in answers if not (call.headers and TAG_REFUSAL in item.text)]
+
     def find_failure(self, call):
         excused = (200, CLOSED_PORT) if self._may_miss_port else (200,)
-        failed = (answer for answer in self.send(call) if answer.status not in excused)
+        failed = (answer for answer in self.list_unrefused(call) if answer.status not in excused)
         return next((f"{call} gets {answer.status}: {answer.text}" for answer in failed), "")
 
     def count_shares(self, call):

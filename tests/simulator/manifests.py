@@ -257,7 +257,7 @@ class Desired:
         for name in ("transformer", "explainer"):
             calls += [Call(self.format_host(f"{service}-{name}"))] if getattr(self, name) else []
         calls.append(Call(host, f"/v1/models/{service}:explain"))
-        # A tag that does not exist is ignored, so its header is always answered.
+        # A tag that cannot be delivered is refused, and any other must be answered.
         for tag in ("latest", "prev") if self.mode == "Knative" else ("blue",):
             calls.append(Call(host, headers=(("knative-serving-tag", tag),), is_split=False))
         hosts = (self.format_host(f"{tag}-{service}-predictor") for tag in self._list_tags())

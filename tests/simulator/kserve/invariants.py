@@ -38,7 +38,7 @@ class KServeInvariants(Invariants):
         return conditions.get_status(obj.get("status") or {}, "Ready") == "True"
 
     def find_failure(self, call):
-        for answer in self.send(call):
+        for answer in self.list_unrefused(call):
             if answer.status != 200 and not self._is_caused_by_kserve(call, answer):
                 return f"{call} gets {answer.status}: {answer.text}"
         return ""

@@ -29,9 +29,10 @@ from e2e.terminal import Terminal
 RATE, SAMPLE = 20, 200
 TOLERANCE = 16
 """Percentage points by which a sample may differ from its split: five standard deviations."""
+TAG_HEADER = "Knative-Serving-Tag"
+TAG_SAMPLE = 40
 
 _VISIBILITY = "networking.kserve.io/visibility"
-_TAG = {"Knative-Serving-Tag": "blue"}
 _ADDRESSABLE = """
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
@@ -71,9 +72,12 @@ class Callers:
         shell: Terminal,
         namespace: str,
         names: tuple[str, ...] = ("front", "m"),
+        *,
+        is_beside_kserve: bool = False,
     ) -> None:
         self._bed, self._pods, self._shell = bed, pods, shell
         self._namespace, self._names = namespace, names
+        self._is_beside_kserve = is_beside_kserve
         self._domain = f"{namespace}.example.org"
         self._traffic: dict[str, Traffic] = {}
 
@@ -96,7 +100,8 @@ class Callers:
             for host, traffic in self._traffic.items():
                 await traffic.stop()
                 print(f"{host}: {traffic.sent} requests, {len(traffic.failures)} failed")
-            self._bed.kubectl("delete", "namespace", self._namespace, "--wait=false")
+            for kind in ("domainmappings", "inferencegraphs", "isvc"):
+                self._bed.kubectl("delete", kind, "--all", "-n", self._namespace)
         assert [item for traffic in self._traffic.values() for item in traffic.failures][:10] == []
 
     async def run(self, command: str) -> str:
@@ -112,7 +117,10 @@ class Callers:
         await self.wait()
 
     async def remove_canaries(self) -> None:
-        """Delete the canaries from the specs."""
+        """Delete the canaries. KServe deletes their pods at once, so their traffic leaves first."""
+        if self._is_beside_kserve:
+            await self.run("ingressctl canary $name abort")
+            await self.wait()
         await self.run("""kubectl patch isvc $name --type=merge -p '{"spec":{"canary":null}}'""")
         await self.wait()
 
@@ -134,20 +142,34 @@ class Callers:
         """Compare the share of v2 in each caller's next requests with a percentage."""
         samples = {host: traffic.list_next(SAMPLE) for host, traffic in self._traffic.items()}
         counts = await self._call_address(SAMPLE, {}) if "m" in self._names else {}
-        async with asyncio.timeout(client.SECONDS):
-            for host, numbers in samples.items():
-                while not self._traffic[host].have_ended(numbers):
-                    await asyncio.sleep(0.2)
-                counts[host] = self._traffic[host].count_versions(numbers)
+        for host, numbers in samples.items():
+            counts[host] = await _count_versions(self._traffic[host], numbers)
         shares = {name: 100 * count["v2"] / SAMPLE for name, count in counts.items()}
         print(f"at {percent}%: {shares}")
         tolerance = TOLERANCE if 0 < percent < 100 else 0
         assert all(abs(share - percent) <= tolerance for share in shares.values()), shares
 
-    async def check_tag_and_privacy(self) -> None:
-        """The tag header reaches the canary at the alias, which no public gateway serves."""
-        for count in (await self._call_address(20, _TAG)).values():
-            assert count == {"v2": 20}
+    async def check_tags(self) -> None:
+        """Every request with the tag header gets the version that it names, from each caller."""
+        for tag, version in (("blue", "v2"), ("stable", "v1")):
+            headers = {TAG_HEADER: tag}
+            counts = await self._call_address(TAG_SAMPLE, headers) if "m" in self._names else {}
+            for host in self._list_hosts():
+                counts[host] = await _sample(host, headers, TAG_SAMPLE)
+            print(f"with the tag {tag}: {counts}")
+            assert all(count == {version: TAG_SAMPLE} for count in counts.values()), counts
+
+    async def check_commands(self, percent: int) -> None:
+        """`explain` finds the share behind each public host, and `probe` finds no fault."""
+        for host in self._list_hosts():
+            command = f"ingressctl explain http://{host}{PATH} -n {self._namespace} -o json"
+            traced = json.loads(await asyncio.to_thread(self._shell.run, command))
+            (attempt,) = [call["attempt"] for call in traced.get("calls", ())] or traced["attempts"]
+            assert round(100 * _find_canary_share(attempt)) == percent, traced
+        await self.run(f"ingressctl probe isvc/$name --gateway {LOAD_BALANCER}")
+
+    async def check_privacy(self) -> None:
+        """No public gateway serves an alias."""
         for name in self._names:
             for suffix in ("", ".svc.cluster.local"):
                 host = f"{name}-incluster.{self._namespace}{suffix}"
@@ -208,15 +230,18 @@ class Callers:
         }
         spec: Object = {"predictor": _build_model("v1")}
         if name == "front":
-            spec["transformer"] = {"containers": [{"name": "kserve-container", "image": "relay"}]}
+            env = [{"name": "PROPAGATE_HEADERS", "value": TAG_HEADER}]
+            container = {"name": "kserve-container", "image": "relay", "env": env}
+            spec["transformer"] = {"containers": [container]}
         labels = {_VISIBILITY: "cluster-local"} if name == "m" else {}
         kind = ("serving.kserve.io/v1beta1", "InferenceService")
         return self._frame(*kind, name, spec, annotations=annotations, labels=labels)
 
     def _build_callers(self) -> list[Object]:
         nodes = {"root": {"routerType": "Sequence", "steps": [{"serviceName": "m"}]}}
+        headers = {} if self._is_beside_kserve else {"requestHeaders": [TAG_HEADER]}
         graph = self._frame(
-            *("serving.kserve.io/v1alpha1", "InferenceGraph", "g", {"nodes": nodes}),
+            *("serving.kserve.io/v1alpha1", "InferenceGraph", "g", {"nodes": nodes, **headers}),
             annotations={"serving.kserve.io/deploymentMode": "Standard"},
             labels={_VISIBILITY: "exposed"},
         )
@@ -232,6 +257,35 @@ class Callers:
         pod = {"containers": [sleeper], "terminationGracePeriodSeconds": 0}
         mapping = self._frame(*kind, self._domain, {"ref": ref})
         return [graph, claim, mapping, self._frame("v1", "Pod", "client", pod)]
+
+
+def _find_canary_share(attempt: Object) -> float:
+    shares = (
+        item["share"]
+        * (_find_canary_share(item["then"]) if item["then"] else "-blue-" in item["backend"])
+        for item in attempt["backends"]
+    )
+    return float(sum(shares))
+
+
+async def _count_versions(traffic: Traffic, numbers: range) -> Counter[str]:
+    async with asyncio.timeout(client.SECONDS):
+        while not traffic.have_ended(numbers):
+            await asyncio.sleep(0.2)
+    return traffic.count_versions(numbers)
+
+
+async def _sample(host: str, headers: Mapping[str, str], count: int) -> Counter[str]:
+    traffic = Traffic(
+        LOAD_BALANCER, host, ("v1", "v2"), rate=count, backend_host=ANY_HOST, headers=headers
+    )
+    numbers = traffic.list_next(count)
+    await traffic.start()
+    try:
+        return await _count_versions(traffic, numbers)
+    finally:
+        await traffic.stop()
+        assert traffic.failures[:3] == []
 
 
 async def _wait_for_answer(host: str) -> None:
@@ -253,10 +307,12 @@ def _build_model(version: str) -> Object:
     return {"model": scenarios.build_model(version, env=env, ports=ports)}
 
 
-async def promote_and_remove(callers: Callers, *, aborts_first: bool = False) -> None:
+async def promote_and_remove(callers: Callers) -> None:
     """Promote canaries that are at 30%, and remove later ones. No step replaces a caller again."""
     await callers.check_share(30)
-    await callers.check_tag_and_privacy()
+    await callers.check_tags()
+    await callers.check_privacy()
+    await callers.check_commands(30)
     pods = callers.list_caller_pods()
     await callers.run("ingressctl canary $name set 80")
     await callers.wait()
@@ -266,9 +322,6 @@ async def promote_and_remove(callers: Callers, *, aborts_first: bool = False) ->
     await callers.check_share(100)
     await callers.add_canaries(30, "v1")
     await callers.check_share(70)
-    if aborts_first:
-        await callers.run("ingressctl canary $name abort")
-        await callers.wait()
     await callers.remove_canaries()
     await callers.check_share(100)
     assert callers.list_caller_pods() == pods

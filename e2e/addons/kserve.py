@@ -78,8 +78,17 @@ def install(bed: Bed, **ingress: Any) -> None:
 
 def configure(bed: Bed, **ingress: Any) -> None:
     """Change `ingress` settings, which KServe reads at each reconcile."""
-    stored = json.loads(bed.kubectl("get", *_CONFIG, "-o=jsonpath={.data.ingress}"))
-    patch = {"data": {"ingress": json.dumps(stored | ingress)}}
+    _update_key(bed, "ingress", ingress)
+
+
+def forward_headers(bed: Bed, *names: str) -> None:
+    """Have the routers of graphs copy these headers into their calls."""
+    _update_key(bed, "router", {"headers": {"propagate": names}})
+
+
+def _update_key(bed: Bed, key: str, fields: Object) -> None:
+    stored = json.loads(bed.kubectl("get", *_CONFIG, f"-o=jsonpath={{.data.{key}}}"))
+    patch = {"data": {key: json.dumps(stored | fields)}}
     bed.kubectl("patch", *_CONFIG, "--type=merge", "-p", json.dumps(patch))
 
 

@@ -1,18 +1,21 @@
 """The `relay` image: a transformer that passes each request on to its --predictor_host unchanged.
 
-Like KServe's transformers, it keeps its connections open and forwards no header.
+Like KServe's transformers, it keeps its connections open and forwards only the headers that
+PROPAGATE_HEADERS lists.
 """
 
 from __future__ import annotations
 
 import argparse
 import asyncio
+import os
 import signal
 
 import aiohttp
 from aiohttp import web
 
 DRAIN_SECONDS = 10
+FORWARDED = os.environ.get("PROPAGATE_HEADERS", "").split(",")
 
 
 async def serve(predictor: str, port: int) -> None:
@@ -23,7 +26,9 @@ async def serve(predictor: str, port: int) -> None:
 
         async def relay(request: web.BaseRequest) -> web.Response:
             body = await request.read()
-            async with client.request(request.method, request.path, data=body) as response:
+            headers = {name: request.headers[name] for name in FORWARDED if name in request.headers}
+            call = client.request(request.method, request.path, data=body, headers=headers)
+            async with call as response:
                 return web.Response(status=response.status, body=await response.read())
 
         runner = web.ServerRunner(web.Server(relay, access_log=None))

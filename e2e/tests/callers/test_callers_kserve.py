@@ -22,6 +22,7 @@ def images():
 @pytest.fixture(scope="module")
 def shell(bed, pods):
     kserve_cluster.install(bed)
+    kserve.forward_headers(bed, callers.TAG_HEADER)
     kserve_cluster.take_over(bed)
     yield Terminal(bed)
     chart.check_controller_logs(bed)
@@ -30,7 +31,7 @@ def shell(bed, pods):
 async def test_every_caller_gets_the_share_after_its_edit(bed, pods, shell, routing):
     namespace, ingress = routing
     kserve.configure(bed, **ingress)
-    team = callers.Callers(bed, pods, shell, namespace)
+    team = callers.Callers(bed, pods, shell, namespace, is_beside_kserve=True)
     async with team.serve():
         with pytest.raises(AssertionError, match="IC3204"):
             await team.add_canaries(30)
@@ -38,5 +39,4 @@ async def test_every_caller_gets_the_share_after_its_edit(bed, pods, shell, rout
         assert await team.move_callers() == 3  # the transformer, the graph and the DomainMapping
         await team.run("ingressctl canary $name set 30")
         await team.wait()
-        # KServe deletes a removed canary at once.
-        await callers.promote_and_remove(team, aborts_first=True)
+        await callers.promote_and_remove(team)

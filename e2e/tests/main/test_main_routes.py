@@ -166,3 +166,4 @@ async def test_a_canary_behind_a_transformer_gets_its_share(bed, pods, shell):
     async with team.serve():
         await team.add_canaries(PERCENT)
         await team.check_share(PERCENT)
+        await team.check_tags()

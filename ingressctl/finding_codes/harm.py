@@ -63,7 +63,6 @@ _CLOSED_HOSTS = (
     codes.GATEWAY_REQUIRES_LOGIN,
     codes.HOST_STAYS_WITH_CLASS,
     codes.ISTIO_ROUTE_OVER_OTHER_LAYER,
-    codes.GRAPH_NOT_PUBLISHED,
 )
 """A host is less open than its owner may expect. Closing one that answered has its own finding."""
 

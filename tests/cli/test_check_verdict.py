@@ -46,7 +46,14 @@ OPEN_ROUTE = {
         "http": [{"route": [{"destination": {"host": "m-predictor", "port": {"number": 80}}}]}],
     },
 }
+GRAPH = {
+    "apiVersion": "serving.kserve.io/v1alpha1",
+    "kind": "InferenceGraph",
+    "metadata": {"name": "g", "namespace": "team-a"},
+    "spec": {"nodes": {"root": {"routerType": "Sequence", "steps": [{"serviceName": "m"}]}}},
+}
 HARMS = {
+    "unlabeled graph": ("ingressctl", [service(labels=PRIVATE)], [service(labels=PRIVATE), GRAPH]),
     "leak": ("ingressctl", [service(labels=PRIVATE)], [service(labels=PRIVATE), OPEN_ROUTE]),
     "outage": ("beside", [renamed("v1", "blue")], [renamed("v2", "green")]),
     "wrong model": ("ingressctl", [service(annotations=PLAN)], [service("v2", annotations=PLAN)]),

@@ -9,6 +9,7 @@ from typing import Any, NamedTuple
 from ingressctl.api.kserve.rollouts import Progress
 from ingressctl.api.refs import Raw, Ref
 from ingressctl.cli.output import printer_columns, split_table
+from ingressctl.core.status.conditions import CANARY_BYPASSED
 from ingressctl.plan.describe import (
     load_failures,
     ready_state,
@@ -27,7 +28,7 @@ INDENT = "  "
 MARKS = {"True": "++", "False": "!!", "Unknown": "??", "": "  "}
 """Condition markers as printed by `kn`. Blank if the object reports no readiness."""
 INFO = " i"
-"""Marker for an informational condition that is not True."""
+"""Marker for an informational condition that reports a problem."""
 
 
 def format_lines(
@@ -192,7 +193,8 @@ def list_conditions(obj: Raw) -> Iterator[ConditionRow]:
 
 def _format_condition(item: ConditionRow) -> str:
     name, state, info = item
-    mark = INFO if info and state.is_unready else MARKS[state.status]
+    is_amiss = state.is_unready or name == CANARY_BYPASSED
+    mark = INFO if info and is_amiss else MARKS[state.status]
     if mark == INFO:  # this mark does not imply a status
         name = f"{name}={state.status}"
     return f"{mark} {name}{INDENT if state.text else ''}{state.text}".rstrip()

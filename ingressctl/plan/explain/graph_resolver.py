@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from contextlib import suppress
+from typing import TYPE_CHECKING
 from urllib.parse import urlsplit
 
 from ingressctl.api.formats import urls
@@ -13,6 +14,7 @@ from ingressctl.api.kserve.inferencegraphs import KIND, Fallback, Spec, Step
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, annotations_of, labels_of, ref_of
 from ingressctl.core import naming
+from ingressctl.core.deferred import DeferredModule
 from ingressctl.core.kinds import KNATIVE_SERVICE
 from ingressctl.core.model import Service
 from ingressctl.core.provider import Provider
@@ -26,8 +28,13 @@ from ingressctl.plan.explain.model import Explanation
 from ingressctl.plan.routing import cluster_dns, component_calls
 from ingressctl.plan.routing.component_calls import Call
 from ingressctl.sources.kserve.common import configuration
-from ingressctl.sources.kserve.inferencegraph import router_pod, targets, view
+from ingressctl.sources.kserve.inferencegraph import router_pod, view
 from ingressctl.sources.kserve.inferenceservice import graph_tags, in_cluster, tags
+
+if TYPE_CHECKING:
+    from ingressctl.sources.kserve.inferencegraph import targets
+else:
+    targets = DeferredModule("ingressctl.sources.kserve.inferencegraph.targets")
 
 _REVISION = re.compile(r"-\d{5}(-private)?$")
 _KSERVE_STEP_FIELDS = (

@@ -15,6 +15,7 @@ NEED_A_GATEWAY = (
     "llm-service",
     "rollout",
     "tag-routing",
+    "tag-transformer",
 )
 MINIMAL = ("-f", str(EXAMPLES / "model.yaml"), "--against", "none")
 
@@ -111,7 +112,8 @@ def test_the_setup_line_precedes_an_error():
 def test_examples_have_no_warnings(path):
     args = ("check", "-f", path, "--against", "none", "--fail-on", "warning")
     model_host = "inferenceservice-config.ingress.modelHost=models.example.com"
-    done = run(*args, "--provider", "envoy", "--set", model_host)
+    local = "inferenceservice-config.ingress.localGatewayService=internal.gw.svc.cluster.local"
+    done = run(*args, "--provider", "envoy", "--set", model_host, "--set", local)
     assert done.code == 0, done.out
     needs_gateway = path.stem in NEED_A_GATEWAY
     assert run(*args, "--setup", "routes").code == int(needs_gateway)

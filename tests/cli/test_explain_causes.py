@@ -223,9 +223,9 @@ def test_mistakes_of_in_cluster_clients_are_named(explain):
     objects = [service("Standard", annotations=TAGS, labels=PRIVATE)]
     address = "churn-predictor.growth.svc.cluster.local"
     assert f"answers at http://{address}" in explain("churn.growth.svc.cluster.local", objects)
-    assert "goes straight to a Service" in explain(
-        address, objects, "-H", "Knative-Serving-Tag: blue"
-    )
+    tagged = (address, objects, "-H", "Knative-Serving-Tag: blue")
+    assert "the header to http://churn-incluster.growth.svc" in explain(*tagged, "--provider=istio")
+    assert "send the request to http://churn-blue-predictor.growth.svc" in explain(*tagged)
     out = explain(f"latest-{address}", [service("Knative", labels=PRIVATE)])
     assert "lacks the annotation" in out
 

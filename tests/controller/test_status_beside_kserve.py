@@ -11,6 +11,8 @@ from tests.unit.sources.kserve.inferencegraph import builders
 
 pytestmark = pytest.mark.virtual_clock
 
+EXPOSED = {"networking.kserve.io/visibility": "exposed"}
+
 
 def beside():
     return build_config(settings=Settings(beside_kserve=True))
@@ -22,7 +24,10 @@ def annotations(server, kind="InferenceService"):
 
 @pytest.mark.parametrize(
     ("obj", "workload"),
-    [(apiserver_builders.service("iris"), "iris-predictor"), (builders.graph(name="iris"), "iris")],
+    [
+        (apiserver_builders.service("iris"), "iris-predictor"),
+        (builders.graph(name="iris", labels=EXPOSED), "iris"),
+    ],
 )
 async def test_kserve_status_is_untouched(server, kubeconfig, obj, workload):
     kind = obj["kind"]

@@ -11,7 +11,7 @@ VARIANT = "x-ingressctl-variant"
 
 
 class Transformer(kserve.Model):
-    """Add your own `preprocess` and `postprocess`."""
+    """Add your own `preprocess` and `postprocess`. The latter also gets `response_headers`."""
 
     def __init__(self, name: str) -> None:
         super().__init__(name, return_response_headers=True)

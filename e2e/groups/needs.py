@@ -29,6 +29,12 @@ def prepare_kserve() -> None:
     prepare_main()
 
 
+def prepare_kserve_sdk() -> None:
+    """Prepare KServe's Python SDK too, which the example transformer imports."""
+    prepare_kserve()
+    kserve_home.ensure_python()
+
+
 def prepare_kourier() -> None:
     """Check for the real Kourier and Flux too."""
     kserve.find_folder(*kourier.FILES, *flux.FILES)

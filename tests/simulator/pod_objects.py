@@ -16,7 +16,8 @@ _KILLED = {"terminated": {"exitCode": 137, "reason": "OOMKilled"}}
 def build_pod(pods, **meta):
     digest = zlib.crc32(json.dumps(pods.template, sort_keys=True).encode())
     meta["labels"] = {**labels_of(pods.template), "pod-template-hash": f"h{digest:x}"}
-    return build("v1", "Pod", pods.name, pods.deployment.namespace, meta=meta)
+    pod = build("v1", "Pod", pods.name, pods.deployment.namespace, meta=meta)
+    return {**pod, "spec": {"containers": pods.template["spec"]["containers"]}}
 
 
 def _build_failed_download(pods):

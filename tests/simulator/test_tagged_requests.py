@@ -32,7 +32,7 @@ def deploy(cluster, desired, *, is_declared=False, calls_alias=False):
         variable = {"name": "PROPAGATE_HEADERS", "value": f"x-tenant, {TAG_HEADER}"}
         service["spec"]["transformer"]["containers"][0].setdefault("env", []).append(variable)
     if calls_alias:
-        service["spec"]["transformer"]["containers"][0]["args"] = ["--predictor_host", ALIAS]
+        service["spec"]["transformer"]["containers"][0]["args"] = [f"--predictor_host={ALIAS}"]
     cluster.apply(*filter(None, manifests.values()))
     cluster.settle()
 
@@ -110,6 +110,26 @@ def test_moving_a_knative_transformer_to_the_alias_loses_no_request_and_keeps_th
         assert measure(cluster, "latest") == {"v2": 100}
         third = Ref(*DEPLOYMENT, SERVICE.namespace, "m-predictor-00003-deployment")
         assert third not in cluster.api.objects
+
+
+@pytest.mark.parametrize("lacks", ["header", "alias"])
+@pytest.mark.parametrize("setup", [*GATEWAYS, "beside KServe"])
+def test_the_tag_is_refused_while_old_pods_of_the_transformer_would_drop_it(setup, lacks):
+    is_beside = setup not in GATEWAYS
+    cluster = KServeCluster("istio", 1) if is_beside else Cluster(installations.BY_NAME[setup], 1)
+    with cluster:
+        first = build("Standard", transformer=FORWARDING if lacks == "alias" else "t1")
+        has_alias = lacks != "alias"
+        start_canary(cluster, first, is_declared=not has_alias, calls_alias=has_alias)
+        cluster.pods.start_seconds[f"{FORWARDING}-2"] = NEVER
+        for version in (2, 3):
+            desired = build("Standard", transformer=f"{FORWARDING}-{version}", **CANARY)
+            deploy(cluster, desired, is_declared=True, calls_alias=True)
+            # Without KServe, the controller has moved the old pods to the alias by itself.
+            if version == 2 and (has_alias or is_beside):
+                assert "not known to forward" in read_refusal(cluster, "blue")
+            else:
+                assert measure(cluster, "blue") == {"v2": 100}
 
 
 @pytest.mark.parametrize("gateway", GATEWAYS)

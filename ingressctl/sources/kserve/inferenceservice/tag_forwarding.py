@@ -7,18 +7,21 @@ must pass a route that reads the header: the alias, or in Standard mode also a m
 
 from __future__ import annotations
 
+from collections.abc import Iterator
+
 from ingressctl.api.formats.mappings import get_mapping, get_text
 from ingressctl.api.kserve.inferenceservices import InferenceService
 from ingressctl.api.observed_generation import is_outdated
-from ingressctl.api.refs import Raw, Ref
-from ingressctl.core.kinds import DEPLOYMENT, KNATIVE_REVISION, KNATIVE_SERVICE
+from ingressctl.api.refs import Raw, Ref, is_terminating, ref_of
+from ingressctl.core.kinds import DEPLOYMENT, KNATIVE_REVISION, KNATIVE_SERVICE, POD
 from ingressctl.core.snapshot import Reader
+from ingressctl.core.status import workload_progress
 from ingressctl.sources.kserve.common import local_gateway, models
 from ingressctl.sources.kserve.common.local_gateway import LocalGateway, Obstacle
 from ingressctl.sources.kserve.inferenceservice import in_cluster, tags
 from ingressctl.sources.kserve.inferenceservice.workloads import caller_edits, callers, split_bypass
-
-VARIABLE = "PROPAGATE_HEADERS"
+from ingressctl.sources.kserve.pods import pod_health
+from ingressctl.sources.kserve.pods.names import HEADERS_VARIABLE
 
 
 def is_declared(service: InferenceService) -> bool:
@@ -30,7 +33,7 @@ def describe_remedy(service: InferenceService, mode: str, reader: Reader) -> str
     """Return what the spec lacks for a tag to pass the transformer, or "". Raises ConfigError."""
     declare = (
         "have the transformer copy the header into its calls of the predictor, and declare that "
-        f"with the variable {VARIABLE}={tags.read_header(service)} in its container"
+        f"with the variable {HEADERS_VARIABLE}={tags.read_header(service)} in its container"
     )
     steps = ("" if is_declared(service) else declare, _check_calls(service, mode, reader))
     return "; also ".join(filter(None, steps))
@@ -43,8 +46,13 @@ def does_deployment_forward(service: InferenceService, reader: Reader) -> bool:
     stored = reader.get(Ref(*DEPLOYMENT, service.namespace, service.object_name("transformer")))
     if not (stored and reader.snapshot.is_live):
         return True
-    is_applied = _copies_header(get_mapping(stored, "spec", "template", "spec"), service)
-    return is_applied and not split_bypass.is_moving(service, reader)
+    # Pods of an earlier template serve for as long as the new ones fail to start.
+    pods = [get_mapping(stored, "spec", "template", "spec"), *_list_updating_pods(stored, reader)]
+    alias = in_cluster.resolve_service_name(service, "transformer", "", reader)
+    return all(
+        _copies_header(pod, service) and (not alias or _calls_alias(pod, service, reader))
+        for pod in pods
+    )
 
 
 def does_revision_forward(name: str, service: InferenceService, reader: Reader) -> bool:
@@ -70,6 +78,16 @@ def _get_spec(service: InferenceService) -> Raw:
     return get_mapping(service.raw, "spec", "transformer")
 
 
+def _list_updating_pods(deployment: Raw, reader: Reader) -> Iterator[Raw]:
+    """Yield the spec of each pod that may get requests, unless all have the current template."""
+    if not workload_progress.may_serve_earlier_template(deployment):
+        return
+    ref = ref_of(deployment)
+    for pod in reader.list(POD, ref.namespace, {"app": f"isvc.{ref.name}"}):
+        if not (is_terminating(pod) or get_text(pod, "status", "phase") == "Failed"):
+            yield pod_health.trim_spec(pod)
+
+
 def _find_pod_spec(revision: str, service: InferenceService, reader: Reader) -> Raw:
     """Files have no Revisions, and a controller that only writes routes may not read them."""
     if stored := reader.get(Ref(*KNATIVE_REVISION, service.namespace, revision)):
@@ -84,7 +102,7 @@ def _find_pod_spec(revision: str, service: InferenceService, reader: Reader) -> 
 
 
 def _copies_header(pod: Raw, service: InferenceService) -> bool:
-    names = (models.get_env_var(pod, VARIABLE) or "").lower().split(",")
+    names = (models.get_env_var(pod, HEADERS_VARIABLE) or "").lower().split(",")
     return tags.read_header(service).lower() in map(str.strip, names)
 
 

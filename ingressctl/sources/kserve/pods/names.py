@@ -17,6 +17,9 @@ MODEL_PATH = "/mnt/models"
 CONFIG_PATH = "/mnt/configs"
 MODEL_VOLUME = "kserve-provision-location"
 
+HEADERS_VARIABLE = "PROPAGATE_HEADERS"
+"""Lists the request headers that a transformer copies into its calls."""
+
 INTERNAL = "internal.serving.kserve.io/"
 """The prefix of the annotations that the controller sets for the pod webhook."""
 SOURCE_URI = inferenceservices.SOURCE_URI_ANNOTATION

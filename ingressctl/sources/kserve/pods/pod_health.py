@@ -237,7 +237,7 @@ def _find_hang(containers: Sequence[Raw], pod_status: Raw, probe_seconds: float)
 
 
 def trim_pod(pod: Raw) -> Raw | None:
-    """Reduce a model's pod to its health, and to its failure to load if it has one."""
+    """Reduce a model's pod to its health, its failure to load, and the headers that it forwards."""
     if names.SERVICE_LABEL not in labels_of(pod):
         return None
     status = get_mapping(pod, "status")
@@ -256,5 +256,16 @@ def trim_pod(pod: Raw) -> Raw | None:
         "containerStatuses": [select_keys(item, *_CONTAINER_FIELDS) for item in containers],
     }
     health = {"apiVersion": "v1", "kind": "Pod", "metadata": metadata, "status": kept}
+    if spec := trim_spec(pod):
+        health["spec"] = spec
     trimmed: Raw = apply_merge_patch(download_failures.trim_pod(pod) or {}, health)
     return trimmed
+
+
+def trim_spec(pod: Raw) -> Raw:
+    """Reduce a pod's spec to the container that forwards headers, with its arguments."""
+    for container in list_items(get_mapping(pod, "spec"), "containers"):
+        variables = list_items(container, "env")
+        if env := [item for item in variables if item.get("name") == names.HEADERS_VARIABLE]:
+            return {"containers": [{**select_keys(container, "command", "args"), "env": env}]}
+    return {}

@@ -7,6 +7,8 @@ import pytest
 
 from ingressctl.api.refs import Ref
 from ingressctl.core.kinds import DEPLOYMENT
+from tests.cli import cli_runner
+from tests.predictions import releases
 from tests.simulator import installations
 from tests.simulator.cluster import Cluster
 from tests.simulator.kserve.cluster import KServeCluster
@@ -110,6 +112,19 @@ def test_moving_a_knative_transformer_to_the_alias_loses_no_request_and_keeps_th
         assert measure(cluster, "latest") == {"v2": 100}
         third = Ref(*DEPLOYMENT, SERVICE.namespace, "m-predictor-00003-deployment")
         assert third not in cluster.api.objects
+
+
+@pytest.mark.parametrize("gateway", GATEWAYS)
+def test_wait_ends_for_a_canary_at_zero_behind_a_transformer_that_forwards(gateway, tmp_path):
+    with Cluster(installations.BY_NAME[gateway], 1) as cluster:
+        cluster.apply(*PREREQUISITES)
+        desired = build("Standard", transformer=FORWARDING, canary=Model("v2", "blue"), percent=0)
+        deploy(cluster, desired, is_declared=True)
+        dump = releases.write(tmp_path / "dump.json", list(cluster.api.objects.values()))
+        flags = ("--against", dump, "--setup", "ingressctl", "--provider", gateway)
+        done = cli_runner.run("wait", "isvc/m", "-n", SERVICE.namespace, *flags)
+        assert done.code == 0, done.err
+        assert measure(cluster, "blue") == {"v2": 100}
 
 
 @pytest.mark.parametrize("lacks", ["header", "alias"])

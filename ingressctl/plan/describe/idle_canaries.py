@@ -5,6 +5,7 @@ A canary that has failed is not awaited, so that a wait after `canary abort` end
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator
 
 from ingressctl.api.kserve.inferenceservices import TAG_ANNOTATION
@@ -46,13 +47,25 @@ def _find_reason(share: Share, description: Description) -> str:
 
 
 def _is_tag_routed(share: Share, description: Description) -> bool:
-    """Return whether each public host of the canary's tag has a rule that leads only to it."""
+    """Return whether each public host of the canary's tag has a rule that leads only to it.
+
+    For a transformer that forwards the tag, the host must have a rule that lets the tag pass.
+    """
+    accepted = [
+        row for row in description.rows if row.weight == 1 and row.ready not in ("False", "Unknown")
+    ]
     routed = {
         row.host
-        for row in description.rows
+        for row in accepted
         if row.backend.partition(":")[0].partition(".")[0] == share.backend
-        and row.weight == 1
-        and row.ready not in ("False", "Unknown")
     }
-    tags = (tag for tag in description.tags if tag.tag == share.variant and not tag.is_local)
-    return all(tag.host in routed for tag in tags)
+    matches = {
+        (row.host, match) for row in accepted for match in re.split("[,+]", row.rule.lower())
+    }
+    return all(
+        (tag.host, f"{tag.header.lower()}={tag.tag}") in matches
+        if tag.passes_transformer
+        else tag.host in routed
+        for tag in description.tags
+        if tag.tag == share.variant and not tag.is_local
+    )

@@ -15,7 +15,7 @@ from collections import Counter
 from collections.abc import AsyncIterator, Mapping
 from typing import Any
 
-from e2e import stub
+from e2e import gateway_config, stub
 from e2e.addons import manifests
 from e2e.addons.manifests import LOAD_BALANCER, Object
 from e2e.bed.bed import Bed
@@ -128,7 +128,8 @@ class Callers:
         """Run the commands that `check` prints, as it prints them, and return their number."""
         findings = await asyncio.to_thread(self._shell.check, "-n", self._namespace)
         text = "\n".join(str(finding.get("help")) for finding in findings)
-        commands = re.findall(r"`(kubectl patch .*)`", text)
+        # The finding about the tag repeats the transformer's command.
+        commands = dict.fromkeys(re.findall(r"`(kubectl patch .*)`", text))
         await asyncio.to_thread(self._shell.run, "\n".join(commands))
         await self.wait()
         return len(commands)
@@ -167,6 +168,25 @@ class Callers:
             (attempt,) = [call["attempt"] for call in traced.get("calls", ())] or traced["attempts"]
             assert round(100 * _find_canary_share(attempt)) == percent, traced
         await self.run(f"ingressctl probe isvc/$name --gateway {LOAD_BALANCER}")
+
+    async def check_private_canary(self) -> None:
+        """The requests that `tags` prints work in a pod, and `compare` at the local gateway."""
+        command = f"ingressctl canary m {{}} -n {self._namespace}"
+        printed = await asyncio.to_thread(self._shell.run, command.format("tags"))
+        versions = []
+        for request in re.findall(r"curl -i (.*) -d ", printed):
+            script = f"curl -fsS {request} -d '{{}}'"
+            call = (self._namespace, "client", "sh", "-c", script)
+            versions.append(
+                json.loads(await asyncio.to_thread(self._pods.execute, *call))["version"]
+            )
+        assert versions == ["v2", "v2", "v1", "v1"], printed
+        name, namespace, *_ = gateway_config.LOCAL_SERVICE.split(".")
+        address = self._bed.kubectl(
+            "get", "svc", name, "-n", namespace, "-o=jsonpath={..clusterIP}"
+        )
+        compare = f"""compare --gateway {address}:80 --status-only -d '{{"instances": [1]}}'"""
+        await asyncio.to_thread(self._shell.run, command.format(compare))
 
     async def check_privacy(self) -> None:
         """No public gateway serves an alias."""
@@ -311,6 +331,7 @@ async def promote_and_remove(callers: Callers) -> None:
     """Promote canaries that are at 30%, and remove later ones. No step replaces a caller again."""
     await callers.check_share(30)
     await callers.check_tags()
+    await callers.check_private_canary()
     await callers.check_privacy()
     await callers.check_commands(30)
     pods = callers.list_caller_pods()

@@ -19,6 +19,7 @@ def set_weight(scene, percent):
     """Commit v2 as the canary."""
     team = scene.team
     team.allowed.add("v2")
+    team.models[1:] = ["v2"]
     scene.cluster.pods.start_seconds["v2"] = scenes.LOAD_SECONDS
     if team.mode == "Standard":
         team.canary, team.percent = "v2", percent
@@ -146,6 +147,61 @@ def test_a_canary_at_0_gives_way_and_returns():
         assert scene.ready == {"v1": 1, "v2": 1}
 
 
+@pytest.mark.parametrize("room", tiers.sample(["nodes", "quota"]))
+def test_a_revision_at_0_gives_way_until_it_gets_traffic(room):
+    with scenes.start("alone-Knative", {}, **{room: 1}) as scene:
+        set_weight(scene, 0)
+        scene.cluster.run(120)
+        scene.apply("evict")
+        assert scene.count_down(900) <= scenes.RESTART_SECONDS + scenes.STOP_SECONDS
+        assert scene.requested == scene.ready == {"v1": 1}
+
+        scene.apply("room", {})
+        set_weight(scene, 50)
+        scene.cluster.run(300)
+        assert scene.team.shares == {"v1": 50, "v2": 50}
+
+
+@pytest.mark.parametrize(
+    ("bounds", "room"),
+    tiers.sample([((4, 4), {"quota": 5}), (BY_LOAD, {"nodes": 5}), (BY_LOAD, {})]),
+)
+@pytest.mark.parametrize("edit", ["revert", "replace"])
+def test_the_next_revision_gets_traffic_as_its_pods_become_ready(edit, bounds, room):
+    with scenes.start("alone-Knative", {}, load=4, bounds=bounds, **room) as scene:
+        set_weight(scene, 75)
+        scene.cluster.run(1500)
+        if edit == "revert":
+            del scene.team.fields["canaryTrafficPercent"]
+            scene.apply("revert")
+        else:
+            scene.apply("model", "good")
+        assert scene.count_overloaded(2400) == 0
+        assert scene.team.shares == ({"v1": 100} if edit == "revert" else {"v1": 25, "v3": 75})
+        assert scene.is_wait_met("condition=Ready")
+
+
+def test_an_abort_does_not_wait_for_a_replaced_revision():
+    with scenes.start("alone-Knative", {}, load=4, bounds=(4, 4), quota=5) as scene:
+        split_at(scene, 75)
+        scene.apply("model", "good")
+        scene.cluster.run(20)
+        assert scene.team.shares["v2"] == 75
+        scene.abort()
+        scene.cluster.run(8)
+        assert scene.team.shares == {"v1": 100}
+
+
+def test_a_service_at_0_without_a_second_revision_is_left_alone():
+    with scenes.start("alone-Knative", {}, load=2, bounds=BY_LOAD, nodes=2) as scene:
+        scene.team.fields["canaryTrafficPercent"] = 0
+        scene.cluster.apply(scene.team.build())
+        scene.apply("load", 4)
+        scene.cluster.run(900)
+        writes = len(scene.cluster.api.writes)
+        assert (scene.count_down(900), scene.cluster.api.writes[writes:]) == (0, [])
+
+
 def test_a_canary_with_all_traffic_gets_all_the_room_and_gives_it_back():
     with scenes.start("alone-Standard", {}, load=2, bounds=BY_LOAD, quota=4) as scene:
         split_at(scene, 100)
@@ -187,8 +243,14 @@ def remove_plan(scene):
     scene.cluster.apply(scene.team.build())
 
 
+def revert_and_remove_plan(scene):
+    scene.team.plan = {}
+    scene.apply("revert")
+
+
 EDITS = {
     "remove the plan": remove_plan,
+    "remove both": revert_and_remove_plan,
     "remove the canary": lambda scene: scene.apply("revert"),
     "replace the canary": lambda scene: scene.apply("model", "missing"),
 }

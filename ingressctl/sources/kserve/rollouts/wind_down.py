@@ -15,11 +15,14 @@ from ingressctl.api.traffic import FULL_PERCENT
 from ingressctl.core.results.outcome import Outcome
 from ingressctl.core.status import outage_events
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
-from ingressctl.sources.kserve.rollouts import hand_steps
+from ingressctl.sources.kserve.inferenceservice.status import restored_revisions
+from ingressctl.sources.kserve.inferenceservice.workloads import canaries
+from ingressctl.sources.kserve.rollouts import hand_steps, target
 from ingressctl.sources.kserve.rollouts.deployments import sizes
 from ingressctl.sources.kserve.rollouts.knative import (
     revision_pools,
     revision_sizes,
+    revision_state,
     revision_upkeep,
 )
 from ingressctl.sources.kserve.rollouts.own_revisions import steering
@@ -38,7 +41,9 @@ def size_predictor(scope: ServiceScope, stored: Progress | None) -> Progress | N
 def release_revisions(
     scope: ServiceScope, outcome: Outcome, stored: Progress | None
 ) -> tuple[Outcome, Progress | None]:
-    """Add the patches that follow the removal of a plan, and return the progress to store."""
+    """Add the patches that follow the end of a split, and return the progress to store."""
+    if stored is None and _is_canary_in_the_way(scope):
+        stored = hand_steps.build_idle("predictor")
     if stored is None or not scope.reader.snapshot.is_live:
         return outcome, None
     idle = hand_steps.build_idle(stored.canary)
@@ -50,12 +55,25 @@ def release_revisions(
     is_moving = route_pins.sum_share(canary.routing, stable.name) < desired
     if desired < FULL_PERCENT:  # the spec gives the latest revision traffic
         sizing = replace(sizing, canary=None)
-    is_stopped = sizing.canary == STOPPED and canary.latest.name != stable.name
+    # While the latest revision starts, `desired` withholds the traffic that the owner asks for.
+    percent = target.get_spec(scope.service, scope.mode, stored.canary).get("canaryTrafficPercent")
+    is_stopped = sizing.canary == STOPPED and canary.latest.name != stable.name and percent == 0
     if sizing.size or is_moving or is_stopped:
         patches = tuple(revision_sizes.build_patches(scope, ended, None, sizing, [canary]))
     elif not (patches := tuple(revision_upkeep.restore(scope, COMPONENTS))):
         return outcome, None
     return replace(outcome, patches=(*outcome.patches, *patches)), replace(idle, size=sizing.size)
+
+
+def _is_canary_in_the_way(scope: ServiceScope) -> bool:
+    """Return whether the spec has a canary at 0%, while the stable revision lacks room."""
+    service = scope.service
+    if service.spec.predictor.canaryTrafficPercent != 0 or service.stopped:
+        return False
+    if not (scope.reader.snapshot.is_live and canaries.is_sized(service, scope.reader)):
+        return False
+    stable = revision_state.read(scope, restored_revisions.get_stable(scope, "predictor"))
+    return bool(stable.shortage and stable.shortage.lacks_room)
 
 
 def report(scope: ServiceScope, outcome: Outcome, kept: Progress | None) -> Outcome:

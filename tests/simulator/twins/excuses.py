@@ -159,7 +159,7 @@ def may_be_unready(run, tick):
         return True
     if _has_happened(run, tick, *EDITS, "load", "room", "evict", "crash", "abort"):
         return True
-    return is_blocked and _is_moving(run, tick)
+    return is_blocked and (_is_moving(run, tick) or _count_stuck_terminating(run, tick))
 
 
 def _is_moving(run, tick):
@@ -176,6 +176,8 @@ def _count_sized_by_kserve(run, tick):
     progress = run.moments[tick].progress
     if run.history.setup != "beside-Standard" or not (progress or _is_moving(run, tick)):
         return 0
+    if _has_happened(run, tick, "promotion"):  # the predictor grows only once it has the traffic
+        return count_asked(run, tick)
     return 1 + (count_asked(run, tick) * progress.share / 100 if progress else 0)
 
 
@@ -200,9 +202,11 @@ def _is_down_by_consent(run, tick):
     holders = {
         (size.is_stable_stopped, size.is_stable_restarting) if size else () for size in sizes
     }
-    has_changed_hands = len(holders) > 1 and any(map(any, holders))
+    is_exchanged = any(map(any, holders))
     is_replaced = _has_happened(run, tick, "skip", "promote", "revert") and run.history.has_no_spare
-    return has_changed_hands or (is_replaced and run.history.setup == "alone-Standard")
+    if is_replaced:  # a fix takes the pod from a canary, or in place from a Standard-mode predictor
+        return is_exchanged or run.history.setup == "alone-Standard"
+    return is_exchanged and len(holders) > 1
 
 
 def _count_lowered(run, tick):

@@ -116,12 +116,16 @@ def test_an_abort_that_removes_the_plan_leaves_the_stable_version_its_pods(team,
         load.limit_room("quota", spare)
     pause_at(team, 75)
     team.cluster.run(100)
-    team.plan, load.is_aborted = {}, bool(spare)
-    if team.mode == "Knative":
-        team.fields["canaryTrafficPercent"] = 0
-    team.commit()
+    load.is_aborted = bool(spare)
+    team.remove_plan()
     team.cluster.run(8)
     assert team.shares == {"v1": 100}
+    if spare:  # the aborted model was in the way, and stays stopped while the spec has it
+        team.cluster.run(400)
+        assert (team.cluster.pods.list_all("v2"), team.progress.size) == ([], None)
+        team.predictor, team.canary, team.plan = "v1", "", {}
+        team.cluster.pods.limit()
+        team.cluster.apply(team.build())
     finish(team, load, "v1")
     assert team.progress is None
 

@@ -23,10 +23,6 @@ _CONSENT = Wait(
     "the owner's consent to stop the service's only pod, which no new edit of the spec asks for; "
     "to go ahead, raise attempt in the plan",
 )
-_NO_STEP = Wait(
-    Reason.CONFIGURATION,
-    "a step above 0%, because the canary can get the only pod only with all traffic",
-)
 
 
 def stop_stable(size: Size, now: datetime) -> Size:
@@ -67,7 +63,7 @@ def decide(split: Split, size: Size, now: datetime) -> Sizing:
         return Sizing(0, canary=STOPPED)
     if split.is_wanted and split.may_stop_stable:
         return Sizing(0, size, canary=STOPPED, is_stop_due=True)
-    return Sizing(0, size, canary=STOPPED, wait=_CONSENT if split.is_wanted else _NO_STEP)
+    return Sizing(0, size, canary=STOPPED, wait=_CONSENT if split.is_wanted else None)
 
 
 def _may_keep_pod(split: Split) -> bool:

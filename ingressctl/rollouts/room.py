@@ -9,12 +9,14 @@ from __future__ import annotations
 from datetime import datetime, timedelta
 
 from ingressctl.api.kserve.rollout_sizes import STOPPED, Size
+from ingressctl.api.kserve.rollout_waits import Reason, Wait
 from ingressctl.api.records import replace
 from ingressctl.rollouts import exchange
 from ingressctl.rollouts.pools import Sizing, Split
 
 _RETRY_TIME = timedelta(minutes=1)
 """How long a pod that fails or is refused may try again during the gap."""
+_NO_STEP = Wait(Reason.CONFIGURATION, "a step above 0%, because the stable version needs the room")
 
 
 def assign(split: Split, result: Sizing, now: datetime) -> Sizing:
@@ -29,7 +31,8 @@ def assign(split: Split, result: Sizing, now: datetime) -> Sizing:
     # A canary that is still being tested may wait for a node, and starts again once it can.
     is_given_up = not split.is_open and (idle.lacks_room or idle.is_stopped or split.room == 0)
     if split.has_no_spare or stable.lacks_room or is_given_up:
-        return replace(result, canary=STOPPED)
+        wait = result.wait or (_NO_STEP if split.is_open else None)
+        return replace(result, canary=STOPPED, wait=wait)
     return result
 
 

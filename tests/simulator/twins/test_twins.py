@@ -11,6 +11,7 @@ from tests.simulator.twins.histories import Event, History
 SOAK_HISTORIES = int(os.environ.get("INGRESSCTL_TWIN_HISTORIES", "2000"))
 FIRST_SEED = int(os.environ.get("INGRESSCTL_TWIN_SEED", "0"))
 FOUND_FAULTS = (275, 280, 329, 410, 904, 1087, 1101, 1145, 1166, 1270, 1300, 1387, 1580, 1618, 1886)
+FOUND_IN_EMERGENCIES = (316, 319)
 
 
 @pytest.mark.parametrize("seed", tiers.sample(range(100), 11))
@@ -21,6 +22,11 @@ def test_a_sample_of_histories(seed):
 @pytest.mark.parametrize("seed", tiers.sample(FOUND_FAULTS))
 def test_the_histories_that_have_found_a_fault(seed):
     invariants.run(histories.draw_ordinary(seed))
+
+
+@pytest.mark.parametrize("seed", tiers.sample(FOUND_IN_EMERGENCIES))
+def test_the_emergencies_that_have_found_a_fault(seed):
+    invariants.run(histories.draw(seed))
 
 
 @pytest.mark.soak

@@ -133,7 +133,7 @@ def add_size(
     state = replace(state, progress=sized, has_shortage=result.has_shortage, stall=result.stall)
     if result.size and result.size.needed == 1 and has_no_spare(scope) and result.size.wanted:
         return _add_last_pod(state, result)
-    if result.wait and result.wait.reason in (Reason.DRAINING, Reason.STABLE):
+    if result.wait and result.wait.reason in (Reason.DRAINING, Reason.STABLE, Reason.CONFIGURATION):
         return state.block(result.wait)
     if result.wait and (state.wait is None or state.wait.reason == Reason.GATEWAY):
         return replace(state, wait=result.wait)

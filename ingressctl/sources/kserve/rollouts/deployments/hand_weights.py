@@ -92,7 +92,8 @@ def drain(
         sizes.scale_canary(scope, canary, STOPPED, 0, 0)
         scope = replace(scope, service=target.with_weight(scope.service, scope.mode, canary, 0))
     size = replace(sizing.size, leaving=stored.canary)
-    return _build(scope, build, members, sizing), replace(stored, size=size, served=sizing.share)
+    served = max(sizing.share, members[0].served)  # the route does not have a lower share yet
+    return _build(scope, build, members, sizing), replace(stored, size=size, served=served)
 
 
 def _can_size(scope: ServiceScope, stored: Progress | None) -> bool:

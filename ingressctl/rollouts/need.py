@@ -62,7 +62,7 @@ def _read_stable(split: Split, size: Size, *, is_resting: bool) -> int:
     expected = size.needed if size.exchange_at or is_resting else size.measured
     if stable.desired <= max(stable.minimum, expected):
         return 0
-    if stable.desired <= stable.floor:
+    if stable.desired <= max(stable.floor, size.needed):
         return stable.desired
     return _extrapolate(split, stable, FULL_PERCENT - split.served, is_resting=is_resting)
 

@@ -126,6 +126,10 @@ class TestNeed:
         canary, stored = running(2, placed=placed, desired=desired, floor=2), Size(3, 3, wanted=2)
         assert decide(running(3), canary, weight=50, served=50, stored=stored).size.needed == needed
 
+    def test_the_reserve_for_a_need_that_the_canary_has_shown_is_not_read_as_load(self):
+        stored = Size(5, measured=4, wanted=3)
+        assert decide(running(5), running(3), weight=50, served=50, stored=stored).size.needed == 5
+
     def test_before_a_rest_it_falls_only_where_we_keep_no_pod(self):
         pools, fields = (running(2), running(1, is_fixed=True)), {"weight": 50, "served": 10}
         assert decide(*pools, stored=SIX, **fields).size.needed == 6

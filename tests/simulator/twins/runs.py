@@ -145,6 +145,8 @@ class Run:
 
     def _wait_until_quiet(self):
         cluster = self.cluster
+        if self.samples[-1].is_short_of_room:  # its Deployment has yet to report that
+            cluster.run(max(self.log[-1].seconds + excuses.DEADLINE_SECONDS - self.seconds, 0))
         for _ in range(20):
             cluster.run(SETTLE_SECONDS / 2)
             is_busy = cluster.pods.starting or cluster.pods.terminating

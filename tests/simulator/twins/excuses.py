@@ -138,6 +138,8 @@ def count_final_pods(run, twin):
 def may_fill_quota(run, tick):
     """While traffic moves, a rollout may take the quota's last pod."""
     moment, progress, sample = run.moments[tick], run.moments[tick].progress, run.samples[tick]
+    if sample.created < sample.room and _count_stuck_terminating(run, tick):
+        return True
     if not _is_moving(run, tick):
         return _count_sized_by_kserve(run, tick) or count_asked(run, tick) >= sample.room
     if progress is None or progress.wait or not progress.is_open or run.history.metric == "both":

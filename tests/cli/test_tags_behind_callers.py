@@ -1,6 +1,7 @@
 """What the commands say about a tag behind a transformer or a graph, and on a private service."""
 
 import json
+import re
 from pathlib import Path
 
 import pytest
@@ -107,6 +108,27 @@ def test_a_private_canary_is_reached_at_its_service(command, provider):
         explain("http://iris-predictor.demo.svc.cluster.local/", "blue"), [service], (), provider
     )
     assert host in done.out.partition("help: ")[2]
+
+
+def test_tags_lists_the_alias_of_a_private_canary_on_gateway_api(command):
+    service = build(has_transformer=False)
+    service["metadata"]["labels"] = PRIVATE
+    config = builders.config(
+        "Standard", localGateway="gateways/local", localGatewayService="local.gateways.svc"
+    )
+    out = command(("canary", "iris", "tags"), [service], [config], "gateway_api").out
+    assert re.search(rf"http://iris-incluster\.demo\S+ -H '{HEADER}: blue'", out), out
+
+
+def test_a_graph_on_gateway_api_names_ways_that_exist_to_a_knative_canary(command):
+    graph = build_graph("iris", requestHeaders=[HEADER])
+    new, old = (
+        [build("Knative", has_transformer=False, has_canary=has_canary), graph]
+        for has_canary in (True, False)
+    )
+    done = command(explain("http://chain-demo.example.com/", "latest"), new, old, "gateway_api")
+    assert re.search(r"latest-iris-predictor\.demo\S+ for latest", done.out)
+    assert re.search(r"IC3223.*\n +help: .*istio", done.err), done.err
 
 
 def test_a_private_transformer_takes_the_header_at_its_service(command):

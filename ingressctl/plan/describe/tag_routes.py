@@ -13,6 +13,7 @@ from ingressctl.api.kserve.inferenceservices import TAG_ANNOTATION
 from ingressctl.api.records import Record, replace
 from ingressctl.api.refs import Raw, Ref, annotations_of, kind_of, owner_of, ref_of
 from ingressctl.core.model import HostGroup, Route, Rule, Service, WeightedBackend
+from ingressctl.core.routing import alias_service
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.checks import get_spec
 from ingressctl.plan.routing import component_calls
@@ -220,6 +221,8 @@ def _list_routes(result: ReconcileResult, reader: Reader) -> tuple[Route, ...]:
 
 def _drop_local_gateway_hosts(route: Route) -> Route:
     """Leave out a Knative-mode service's own in-cluster host, as its provider does."""
+    if alias_service.is_dedicated(route):
+        return route
     kept = (group for group in route.groups if group.has_public_entry or group.mesh_port)
     return route.with_groups(tuple(kept))
 

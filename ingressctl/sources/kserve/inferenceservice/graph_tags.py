@@ -15,11 +15,16 @@ from ingressctl.api.kserve.inferencegraphs import Spec, Step
 from ingressctl.api.kserve.inferenceservices import InferenceService
 from ingressctl.api.refs import Raw, Ref
 from ingressctl.api.switches import Switch
-from ingressctl.core.installed import find_traits
+from ingressctl.core.installed import find_traits, suggest_providers
 from ingressctl.core.model import Rule
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.values import Value
-from ingressctl.sources.kserve.common import configuration, domain_templates, gateways
+from ingressctl.sources.kserve.common import (
+    configuration,
+    deployment_modes,
+    domain_templates,
+    gateways,
+)
 from ingressctl.sources.kserve.inferenceservice import in_cluster, tag_forwarding, tags
 from ingressctl.sources.kserve.inferenceservice.routes import tag_headers
 from ingressctl.sources.kserve.inferenceservice.workloads import callers, split_bypass
@@ -118,8 +123,13 @@ def _list_hosts(service: InferenceService, reader: Reader) -> dict[str, str]:
     if tags.get_mode(service) == "Standard":
         public = tags.read(service, "Standard", reader).hosts
         return {**tags.list_service_hosts(service, service.canaries, reader), **public}
-    tagged = (target for target in _list_targets(service) if target.get("tag"))
-    return {get_text(target, "tag"): urls.get_host(get_text(target, "url")) for target in tagged}
+    predictor = service.object_name("predictor")
+    return {
+        tag: urls.get_host(get_text(target, "url"))
+        or domain_templates.format_internal_host(service, f"{tag}-{predictor}", reader)
+        for target in _list_targets(service)
+        if (tag := get_text(target, "tag"))
+    }
 
 
 def _is_forwarded(header: str, spec: Spec, step: Step, reader: Reader) -> bool:
@@ -137,6 +147,12 @@ def _is_forwarded(header: str, spec: Spec, step: Step, reader: Reader) -> bool:
     return False
 
 
+def _has_own_host(reader: Reader) -> bool:
+    """Return whether the provider of Knative mode serves a service's own in-cluster host."""
+    name = deployment_modes.select_provider("Knative", configuration.load_ingress(reader), reader)
+    return name not in reader.providers or "local-entry" in reader.providers[name].capabilities
+
+
 def _check_address(service: InferenceService, called: str, reader: Reader) -> str:
     """Return the fix if the header selects nothing at the called Service, or else ""."""
     mode, alias = tags.get_mode(service), in_cluster.get_route_name(service)
@@ -150,6 +166,8 @@ def _check_address(service: InferenceService, called: str, reader: Reader) -> st
             return ""
         if split.gateway is None:
             return split_bypass.describe_remedy(service, reader)
+    elif not _has_own_host(reader):
+        return suggest_providers(lambda provider: "local-entry" in provider.capabilities)
     name = alias if mode == "Standard" else service.name
     host = domain_templates.format_internal_host(service, name, reader)
     return f"give the step a serviceUrl at {host}"

@@ -80,6 +80,8 @@ class Wait(NamedTuple):
 
     reason: Reason
     subject: str
+    keeps_series: bool = False
+    """Whether the awaited routes leave the gates' series counting the same pods."""
 
     @property
     def is_start(self) -> bool:
@@ -94,4 +96,4 @@ class Wait(NamedTuple):
     @property
     def restarts_pause(self) -> bool:
         """Whether the gates' series may count other pods afterwards. Other waits suspend it."""
-        return self.is_start or self.reason == Reason.GATEWAY
+        return self.is_start or (self.reason == Reason.GATEWAY and not self.keeps_series)

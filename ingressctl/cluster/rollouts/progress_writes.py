@@ -38,7 +38,20 @@ def wait_for_routes(state: RolloutState, result: ReconcileResult, delay: float) 
     lacks_pods = state.has_shortage or state.is_stop_due  # so the service cannot become Ready
     if state.wait or (is_written and (is_ready or lacks_pods) and (is_paused or not delay)):
         return state
-    return replace(state, wait=Wait(Reason.GATEWAY, "the weight to reach the gateway"))
+    wait = Wait(Reason.GATEWAY, "the weight to reach the gateway", _keeps_series(state, result))
+    return replace(state, wait=wait)
+
+
+def _keeps_series(state: RolloutState, result: ReconcileResult) -> bool:
+    """Return whether a running pause stays valid, as when an upgrade adds a rule or a route.
+
+    A series that is not known to be named after its backend may follow the position of a rule.
+    """
+    if state.progress.serving_since is None:
+        return False
+    edited = set(map(ref_of, result.changes.changed))
+    is_edited = not edited.isdisjoint(map(ref_of, result.output.objects))
+    return not is_edited or all(series.backend for series in state.series)
 
 
 def add_observations(state: RolloutState, progress: Progress, stored: Progress | None) -> Progress:

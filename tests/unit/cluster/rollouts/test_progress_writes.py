@@ -2,6 +2,7 @@
 
 import pytest
 
+from ingressctl.api.formats.request_metrics import Series
 from ingressctl.api.kserve import rollouts
 from ingressctl.api.kserve.rollout_waits import Reason, Wait
 from ingressctl.api.records import replace
@@ -92,6 +93,27 @@ def test_a_pause_starts_once_the_weight_has_reached_the_gateway(
     state = progress_writes.wait_for_routes(state, result, delay)
     assert (state.wait and state.wait.reason) == ("Gateway" if waits else None)
     assert state.is_share_final  # these routes do not have the split
+
+
+BY_POSITION = Series("requests", "errors", "durations")
+BY_BACKEND = Series("requests", "errors", "durations", backend="team-a/iris-blue-predictor")
+
+
+@pytest.mark.parametrize(
+    ("series", "write", "restarts"),
+    [
+        ((), "changed", False),
+        ((BY_BACKEND,), "changed", False),
+        ((BY_POSITION,), "created", False),
+        ((BY_BACKEND, BY_POSITION), "changed", True),
+    ],
+)
+def test_a_write_restarts_a_pause_only_if_a_series_may_move(series, write, restarts):
+    routes = [obj("HTTPRoute", "iris")]
+    result = step(routes=routes, status=READY, **{write: routes})
+    pausing = replace(STORED, serving_since=NOW)
+    state = rollouts.RolloutState(None, pausing, NAMES, True, None, series=series)
+    assert progress_writes.wait_for_routes(state, result, 0).wait.restarts_pause == restarts
 
 
 @pytest.mark.parametrize(

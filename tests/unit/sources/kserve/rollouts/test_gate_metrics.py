@@ -296,6 +296,7 @@ def test_a_new_model_is_held_until_the_gates_have_seen_the_stable_version(mode):
     service.obj["status"] = rollouts.with_progress(service.obj["status"], stored)
     service.reconcile()
     subject = "metrics of the canary (IC7203): no route to the pod"
-    assert (service.state.wait, service.state.may_start) == (("Configuration", subject), True)
+    assert service.state.wait == Wait(Reason.CONFIGURATION, subject)
+    assert service.state.may_start
     (finding,) = rollout_results.check(service.obj, stored, service.build_reader())
     assert findings.format_message(finding).endswith("the canary: no route to the pod")

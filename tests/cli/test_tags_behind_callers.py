@@ -120,6 +120,16 @@ def test_tags_lists_the_alias_of_a_private_canary_on_gateway_api(command):
     assert re.search(rf"http://iris-incluster\.demo\S+ -H '{HEADER}: blue'", out), out
 
 
+def test_explain_follows_the_alias_to_a_gateway_that_shares_knatives_service(command):
+    service = "knative-local-gateway.istio-system.svc.cluster.local"
+    config = builders.config("Standard", localGateway="gateways/local", localGatewayService=service)
+    metadata = {"name": "config-istio", "namespace": "knative-serving"}
+    istio = {"apiVersion": "v1", "kind": "ConfigMap", "metadata": metadata, "data": {}}
+    words = explain("http://iris-demo.example.com/", "blue")
+    out = command(words, [build()], [config, istio], "gateway_api").out
+    assert "100 %  iris-blue-predictor" in out.partition("at gateways/local")[2], out
+
+
 def test_a_graph_on_gateway_api_names_ways_that_exist_to_a_knative_canary(command):
     graph = build_graph("iris", requestHeaders=[HEADER])
     new, old = (

@@ -107,6 +107,8 @@ class GatewayTopology(Record):
             obj = self.reader.get(target.ref) or {}
             if is_alias(obj):
                 name = str(obj["spec"].get("externalName") or "").rstrip(".")
+                if name in self.by_host and (own := self._find_route_parent(target)):
+                    return own
         return self.by_host.get(name) or self._find_behind_placeholder(name)
 
     def is_istio_beside_kourier(self, target: Target) -> bool:
@@ -154,6 +156,13 @@ class GatewayTopology(Record):
             return Ref(*CONFIG_MAP, self.reader.settings.knative_namespace, "config-contour")
         namespace, _, name = entry.rpartition("/")
         return Ref(*(GATEWAY if provider == "gateway_api" else ISTIO_GATEWAY), namespace, name)
+
+    def _find_route_parent(self, alias: Service) -> str:
+        """Return the local Gateway of an alias's HTTPRoute, whose Service Knative's may share."""
+        route = self.reader.get(Ref(*HTTP_ROUTE, alias.namespace, alias.name))
+        parents = gateway_services.list_parents(route) if route else ()
+        names = (f"{ref.namespace}/{ref.name}" for ref, _ in parents)
+        return next((name for name in names if name in self.private), "")
 
     def _find_behind_placeholder(self, host: str) -> str:
         """Return the local gateway if the host is that of a Knative Service."""

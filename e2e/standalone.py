@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+from pathlib import Path
 
 from e2e import gateway_config
 from e2e.history import kserve_cluster
@@ -29,10 +30,11 @@ _VALUES = {
 }
 
 
-def install(shell: Terminal) -> None:
-    """Install the release into a cluster from `kserve_cluster.install_knative_on_istio`."""
+def install(shell: Terminal, flags: str = "", checkout: Path = Path()) -> None:
+    """Install a checkout's chart into a cluster from `kserve_cluster.install_knative_on_istio`."""
     (shell.folder / "values.json").write_text(json.dumps(_VALUES))
+    chart = checkout / "templates" / "chart"
     shell.run(
-        "helm install ingressctl templates/chart -n ingressctl --wait"
-        " -f templates/chart/values/istio.yaml -f values.json"
+        f"helm install ingressctl {chart} -n ingressctl --wait"
+        f" -f {chart}/values/istio.yaml -f values.json {flags}"
     )

@@ -207,9 +207,14 @@ def has_proxy(service: InferenceService, component: str, reader: Reader) -> bool
     )
 
 
+def can_route_in_mesh(reader: Reader) -> bool:
+    """Return whether the provider writes a mesh's routes. Other roles may not read Namespaces."""
+    return find_traits(_select_provider(reader), reader).in_cluster_split == "mesh"
+
+
 def check_mesh(service: InferenceService, reader: Reader) -> Obstacle | None:
     """Return what rules out a mesh's route, whichever proxies the callers have."""
-    if find_traits(_select_provider(reader), reader).in_cluster_split != "mesh":
+    if not can_route_in_mesh(reader):
         return Obstacle("the provider writes no routes for a mesh", "")
     if configuration.is_headless(reader):
         return Obstacle(

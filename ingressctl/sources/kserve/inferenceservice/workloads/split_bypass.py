@@ -191,6 +191,8 @@ def describe_remedy(service: InferenceService, reader: Reader) -> str:
 
 def describe_mesh(service: InferenceService, reader: Reader) -> str:
     """Return a clause on how the mesh could split the calls, if the namespace is in one."""
+    if not in_cluster.can_route_in_mesh(reader):
+        return ""
     namespace = mesh_proxies.get_namespace(service.namespace, reader)
     mode = mesh_proxies.get_istio_mode(namespace, {}, {})
     if mode not in ("sidecar", "ambient"):

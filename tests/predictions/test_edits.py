@@ -267,7 +267,49 @@ def test_a_promotion_beside_kserve_warns_the_clients_of_the_previous_tag(tmp_pat
         ]
         (tmp_path / f"{name}.yaml").write_text(yaml.safe_dump_all(objects))
     files = ("-f", tmp_path / "new.yaml", "--against", tmp_path / "old.yaml")
-    assert "[IC7410]" in run("check", *files, "--setup", "beside").out
+    result = run("check", *files, "--setup", "beside")
+    assert (result.code, "[IC7410]" in result.out) == (0, True), result.out
+
+
+def check_edit(tmp_path, setup, mode, provider, old, new):
+    """Run `check` for an edit of a service that has tag routing."""
+    for name, obj in (("old", old), ("new", new)):
+        objects = [*build_configuration(setup, mode), builders.annotate(obj, TAGS)]
+        (tmp_path / f"{name}.yaml").write_text(yaml.safe_dump_all(objects))
+    files = ("-f", tmp_path / "new.yaml", "--against", tmp_path / "old.yaml")
+    return run("check", *files, "--setup", setup, "--provider", provider)
+
+
+def add_transformer(obj, env):
+    container = {"name": "kserve-container", "image": "pre:1", "env": env}
+    return obj | {"spec": obj["spec"] | {"transformer": {"containers": [container]}}}
+
+
+ENDS_OF_A_CANARY = {
+    "promoted": ("Standard", with_canary(10, stable="gs://m/2"), service(uri="gs://m/2")),
+    "removed": ("Standard", with_canary(0), service(uri="gs://m/1")),
+    "promoted revision": ("Knative", service(canaryTrafficPercent=10), service()),
+}
+FORWARDS_TAG = [{"name": "PROPAGATE_HEADERS", "value": "Knative-Serving-Tag"}]
+
+
+@pytest.mark.parametrize("provider", tiers.sample(["istio", "gateway_api", "envoy"]))
+@pytest.mark.parametrize("setup", ["beside", "ingressctl"])
+@pytest.mark.parametrize("env", [None, [], FORWARDS_TAG], ids=["direct", "drops", "forwards"])
+@pytest.mark.parametrize("end", ENDS_OF_A_CANARY)
+def test_the_end_of_a_tag_passes_check(tmp_path, end, env, setup, provider):
+    mode, *edit = ENDS_OF_A_CANARY[end]
+    if env is not None:
+        edit = [add_transformer(obj, env) for obj in edit]
+    result = check_edit(tmp_path, setup, mode, provider, *edit)
+    assert result.code == 0, result.out
+    assert "info [IC3501]" in result.out
+
+
+def test_the_end_of_a_tag_excuses_no_other_lost_url(tmp_path):
+    private = service(uri="gs://m/2", labels=KSERVE_LABEL)
+    result = check_edit(tmp_path, "ingressctl", "Standard", "istio", with_canary(10), private)
+    assert (result.code, "warning [IC3501]" in result.out) == (1, True)
 
 
 @pytest.mark.parametrize("classes", [(), ("istio.ingress.networking.knative.dev",)])

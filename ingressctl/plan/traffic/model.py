@@ -99,6 +99,18 @@ class TrafficChange(Value, frozen=True):
     is_one_listener: bool = False
     """Whether the gateway serves the `selector` at another listener, which does not change."""
 
+    def list_matched_headers(self, value: str) -> list[str]:
+        """Return the request's headers with this value, if its rule required them before."""
+        if self.request is None or self.before is None:
+            return []
+        required = {
+            header.name.lower()
+            for item in self.before.rule.matches
+            for header in item.match.headers
+            if header.value == value
+        }
+        return [name for name in sorted(required) if self.request.headers.get(name) == value]
+
 
 def format_shares(shares: Shares) -> str:
     """Format ``a:80 70%, b:80 30%``, omitting a share of 100%."""

@@ -105,7 +105,7 @@ def _is_redirect(change: TrafficChange) -> bool:
 
 
 def _ends_canary(change: TrafficChange, before: RoutingState, after: RoutingState) -> bool:
-    """Return whether the change only removes the host of a tag whose canary has ended."""
+    """Return whether the change only removes the host or header of a tag whose canary ended."""
     owner = change.owner
     if change.kind != "lost" or owner.group_kind != inferenceservices.KIND:
         return False
@@ -113,16 +113,28 @@ def _ends_canary(change: TrafficChange, before: RoutingState, after: RoutingStat
     if new is None:
         return False
     tags = _list_canaries(old) - _list_canaries(new)
+    return _is_tag_header_lost(change, tags, old, new) or _is_tag_host_lost(change, tags, new)
+
+
+def _is_tag_header_lost(change: TrafficChange, tags: set[str], old: Raw | None, new: Raw) -> bool:
+    """All components share the header's values, so `prev` may end with any of their splits."""
+    still_split = _list_split_components(new)
+    if not still_split or _list_split_components(old) - still_split:
+        tags = tags | {inferenceservices.PREVIOUS_TAG}
+    return any(change.list_matched_headers(tag) for tag in tags)
+
+
+def _is_tag_host_lost(change: TrafficChange, tags: set[str], new: Raw) -> bool:
+    name = change.owner.name
     # The namespace or the domain may also contain a component's name.
     split = (
         form
         for component in _list_split_components(new)
-        for form in (f"prev-{owner.name}-{component}", f"{owner.name}-{component}-prev")
+        for form in (f"prev-{name}-{component}", f"{name}-{component}-prev")
     )
     if not any(_has_word(change.host, form) for form in split):
-        tags.add(inferenceservices.PREVIOUS_TAG)
+        tags = tags | {inferenceservices.PREVIOUS_TAG}
     # A template can put the tag on either side of the name, as in v2-iris-predictor.
-    name = owner.name
     forms = (
         form
         for tag in tags
@@ -141,8 +153,8 @@ def _list_canaries(service: Raw | None) -> set[str]:
     return {get_text(canary, "predictor", "name") for canary in canaries}
 
 
-def _list_split_components(service: Raw) -> list[str]:
+def _list_split_components(service: Raw | None) -> set[str]:
     """Return the Knative-mode components whose previous revision still gets traffic."""
     spec = get_mapping(service, "spec")
     percents = {name: get_mapping(spec, name).get("canaryTrafficPercent") for name in spec}
-    return [name for name, percent in percents.items() if percent not in (None, 100)]
+    return {name for name, percent in percents.items() if percent not in (None, 100)}

@@ -31,7 +31,7 @@ def check(
         obj = after.get(change.owner)
         if obj is None or change.owner.group_kind != inferenceservices.KIND:
             continue
-        if change.kind not in ("weight", "backend"):
+        if change.kind not in ("weight", "backend", "lost"):
             continue
         if get_text(obj, "status", "deploymentMode") in ("Standard", "RawDeployment"):
             findings = _check_shift(change, InferenceService(obj), models, after)
@@ -65,20 +65,19 @@ def _map_modes(simulation: Simulation) -> dict[Ref, str]:
 
 def _check_tag(change: TrafficChange, after: Reader) -> Iterator[Finding]:
     """Report a header rule of ingressctl's that is removed together with the tag `prev`."""
-    old, new, request = change.before, change.after, change.request
-    if not (after.settings.controller.follows_workloads and old and new and request):
+    old, new, tag = change.before, change.after, inferenceservices.PREVIOUS_TAG
+    if not (after.settings.controller.follows_workloads and old):
         return
     is_own_rule = controller_ref(after.get(old.rule.source) or {}) == change.owner
-    for header, tag in request.headers.items():
-        is_removed = tag in old.match and tag not in new.match
-        if is_own_rule and tag == inferenceservices.PREVIOUS_TAG and is_removed:
+    if is_own_rule and (new is None or tag not in new.match):
+        for header in change.list_matched_headers(tag):
             yield Finding.of(codes.TAG_DROPPED_BEFORE_ROUTE, change.owner, header=header, tag=tag)
 
 
 def _check_shift(
     change: TrafficChange, service: InferenceService, models: ServedModels, after: Reader
 ) -> Iterator[Finding]:
-    if change.before is None or change.after is None:
+    if change.before is None or change.after is None or change.kind == "lost":
         return
     if change.request and change.request.headers:  # a tag has no share of the traffic
         return

@@ -51,7 +51,8 @@ def test_a_cluster_local_service_is_named_with_a_url_that_works(explain, mode, p
     url = out.partition("help: call ")[2].split()[0]
     assert url.endswith(f".growth.svc.cluster.local{path}")
     inside = explain(url, objects, "--provider", provider)
-    assert "100 %  churn-predictor" in inside
+    has_alias = mode == "Standard" and provider in ("istio", "envoy")
+    assert f"{80 if has_alias else 100} %  churn-predictor" in inside
     assert "is cluster-local" not in inside
 
 
@@ -102,7 +103,8 @@ def test_a_tag_needs_the_annotation_and_a_known_name(explain, mode, provider, is
     unknown = ask("green", TAGS)
     assert "growth/churn has no tag 'green'" in unknown
     assert tag in unknown.partition("use one of its tags: ")[2]
-    assert ("is refused" in unknown) == is_header
+    can_refuse = provider not in ("ingress", "openshift", "traefik")
+    assert ("is refused" in unknown) == (is_header and can_refuse)
     valid = ask(tag, TAGS)
     assert "has no tag" not in valid
     lacks_headers = provider in ("ingress", "openshift")

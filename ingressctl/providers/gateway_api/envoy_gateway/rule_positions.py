@@ -40,6 +40,8 @@ from ingressctl.providers.gateway_api.overflow import MAX_RULES
 
 Layout = dict[int, Raw]
 """Rules by position."""
+_Headers = frozenset[tuple[str, str, str]]
+"""The name, type and value of each header that a match requires."""
 
 _MAX_WEIGHT = 1_000_000
 
@@ -191,11 +193,14 @@ def _identify_matches(rule: Raw) -> Hashable:
     return tuple(map(_identify_match, list_items(rule, "matches")))
 
 
-def _identify_match(match: Raw) -> tuple[str, frozenset[tuple[str, str]]]:
+def _identify_match(match: Raw) -> tuple[str, _Headers]:
     path, headers = get_mapping(match, "path"), inactive_rules.list_headers(match)
     return (
         f"{match.get('method')} {path.get('type')} {path.get('value')}",
-        frozenset((str(header.get("name")), str(header.get("value"))) for header in headers),
+        frozenset(
+            (str(header.get("name")), str(header.get("type") or "Exact"), str(header.get("value")))
+            for header in headers
+        ),
     )
 
 
@@ -205,10 +210,23 @@ def _may_tie(first: Raw, second: Raw) -> bool:
         *(map(_identify_match, list_items(rule, "matches")) for rule in (first, second))
     )
     return not is_probe(second) and any(
-        path == other_path
-        and len(headers) == len(others)
-        and (headers == others or dict(headers).keys() != dict(others).keys())
+        path == other_path and len(headers) == len(others) and not _are_exclusive(headers, others)
         for (path, headers), (other_path, others) in pairs
+    )
+
+
+def _are_exclusive(first: _Headers, second: _Headers) -> bool:
+    """Return whether two matches require different values of the same headers.
+
+    A regular expression may match another rule's value, unless it selects a sticky cookie.
+    """
+    if {name for name, _, _ in first} != {name for name, _, _ in second}:
+        return False
+    values = {name: value for name, kind, value in first if kind == "Exact" or name == "cookie"}
+    return any(
+        values.get(name, value) != value
+        for name, kind, value in second
+        if kind == "Exact" or name == "cookie"
     )
 
 

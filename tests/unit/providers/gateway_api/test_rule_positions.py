@@ -148,6 +148,13 @@ def test_rules_that_tie_keep_their_order():
     assert list(list_active(route).values()) == [second, first]
 
 
+def test_a_new_tag_precedes_the_rule_that_refuses_all_tags():
+    tag, refusal = build_rule("a", header="tag"), build_rule(header="tag")
+    refusal["matches"][0]["headers"][0].update(type="RegularExpression", value=".+")
+    route = rule_positions.finish(build_route(tag, refusal), store(build_route(refusal)))
+    assert list(list_active(route).values()) == [tag, refusal]
+
+
 def test_a_route_without_room_for_both_versions_is_replaced_at_once():
     old, new = (
         build_route(*(build_rule(name, header=f"h{at}") for at in range(MAX_RULES - 1)))

@@ -42,7 +42,8 @@ def _apply_traits(provider: Provider, route: Route) -> Route:
         route = replace(route, tls=())
     if not traits.enforces_access:
         route = replace(route, access=None)
-    if SERVICE not in alias_service.list_written_kinds(provider.kinds):
+    serves_alias = "local-entry" in provider.capabilities or alias_service.is_dedicated(route)
+    if not serves_alias or SERVICE not in alias_service.list_written_kinds(provider.kinds):
         route = replace(route, alias="")
     groups = [group for group in route.groups if group.entries]
     if not traits.forwards_to_hop:

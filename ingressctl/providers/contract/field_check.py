@@ -12,7 +12,7 @@ from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.records import Record, replace
 from ingressctl.api.refs import Raw, is_alias, ref_of
 from ingressctl.core.model import GatewayRef, Match, PathMatch, Route
-from ingressctl.core.provider import Provider, ProviderOutput, concat_outputs
+from ingressctl.core.provider import Provider, ProviderOutput, concat_outputs, get_traits
 from ingressctl.core.snapshot import Snapshot
 from ingressctl.core.table import NoRoute, Request, Table, TableMatch
 from ingressctl.finding_codes import codes
@@ -154,7 +154,7 @@ class FieldCheck:
                 continue
             for sample in samples[host]:
                 request = replace(sample, host=host, entry=gateway)
-                yield from _compare(request, intended, table, defaults)
+                yield from _compare(self._provider, request, intended, table, defaults)
 
     def _needs_misses(self, intended: Table, table: Table) -> bool:
         """Requests that miss a match show nothing if it was copied, or if they were sent before."""
@@ -209,7 +209,9 @@ def _check_change(name: str, base: _Result, result: _Result) -> Iterator[str]:
         yield "the output has the opposite value"
 
 
-def _compare(request: Request, intended: Table, table: Table, defaults: Raw) -> Iterator[str]:
+def _compare(
+    provider: Provider, request: Request, intended: Table, table: Table, defaults: Raw
+) -> Iterator[str]:
     desired, actual = intended.find_hop(request), table.find_hop(request)
     if desired is None and actual is None:
         return
@@ -217,6 +219,10 @@ def _compare(request: Request, intended: Table, table: Table, defaults: Raw) -> 
     if "backends" in expected:
         expected |= {key: defaults.get(key) for key in _DEFAULTED if expected[key] is None}
         expected = {f"header {name}": None for name in request.headers} | expected
+        is_unset = actual is not None and not actual.rule.timeout
+        if is_unset and get_traits(provider).route_api == "VirtualService":
+            # Istio rejects 0s, and has no timeout by default.
+            expected["timeout"] = expected["timeout"] or None
     elif expected.get("location"):
         del expected["status"]  # any kind of redirect will do
     probe = probes.Probe(request.entry or "public", request, expected)

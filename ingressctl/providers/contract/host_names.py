@@ -19,6 +19,8 @@ from ingressctl.providers.contract.translation import DEFAULT_DOMAIN
 _DOMAIN = "corp.internal"
 _PARENT = "wild.example.com"
 _WILDCARD = Host(f"*.{_PARENT}", "wildcard")
+_DEFAULT_DOMAIN_PATTERN = re.compile(r"\bcluster\W*\.\W*local")
+"""It also matches inside a regular expression, but not a name such as ``iris-incluster.local``."""
 
 
 def check(provider: Provider, stored: Snapshot) -> Iterator[str]:
@@ -35,7 +37,7 @@ def _check_domain(provider: Provider, routes: specimens.Routes, stored: Snapshot
     text = msgspec.json.encode(routes).decode().replace(DEFAULT_DOMAIN, _DOMAIN)
     moved = msgspec.json.decode(text, type=specimens.Routes)
     objects = provider.merge([translation.emit(provider, moved, stored, _DOMAIN)]).objects
-    if re.search(r"cluster\W*\.\W*local", str(objects)):  # also in a regular expression
+    if _DEFAULT_DOMAIN_PATTERN.search(str(objects)):
         yield f"an object names {DEFAULT_DOMAIN}, although the cluster domain is {_DOMAIN}"
     usual = provider.merge([translation.emit(provider, routes, stored)]).objects
     expected = _describe_hosts(translation.read(provider, usual, stored))

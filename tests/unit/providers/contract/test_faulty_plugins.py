@@ -121,7 +121,10 @@ PLUGINS = {
         Plugin(routes=publish_if_nothing_is_public),
         "is served at a public gateway",
     ),
-    "drops the short names": (Plugin(group=drop_short_names), "//iris.models.svc/.* got a 404"),
+    "drops the short names": (
+        Plugin(group=drop_short_names),
+        "//iris-incluster.models.svc/.* got a 404",
+    ),
     "loses the Host rewrite beside headers": (
         Plugin(rule=lose_filter(RewriteHost, beside=SetHeaders)),
         "expected {'host': 'iris-",
@@ -157,7 +160,7 @@ PLUGINS = {
     ),
     "ignores the path beside a header": (
         Plugin(rule=change_matches(lambda m: replace(m, path=None) if m.headers else m)),
-        "expected {'status': 404}",
+        ":predict.*knative-serving-tag.* got {'backends': {'iris-explainer",
     ),
     "reorders rules": (Plugin(group=put_catch_all_first), "knative-serving-tag"),
     "has one timeout for a host": (Plugin(group=share_first_timeout), "expected {'timeout': 90"),

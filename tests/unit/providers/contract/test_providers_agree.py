@@ -104,7 +104,8 @@ def summarize(answer: Hop | NoRoute, ignored_headers: tuple[str, ...] = ()) -> A
     if isinstance(answer, NoRoute):
         return answer.status
     if answer.rule.status:
-        return answer.rule.status
+        # Gateway API cannot choose the status of a refusal, so its text is compared.
+        return answer.rule.direct_text or answer.rule.status
     shares: dict[tuple[Any, ...], float] = {}
     for split, share in answer.rule.shares():
         if share:

@@ -1,5 +1,6 @@
 """A restricting edit takes effect whatever else is failing, and can be undone afterwards."""
 
+import json
 import re
 from dataclasses import replace
 
@@ -122,6 +123,18 @@ def list_versions(cluster, host, tag=""):
     return {answer.text for answer in answers if answer.status == 200}
 
 
+def list_answers(cluster, host, tag):
+    answers = cluster.network.send(host, headers={"knative-serving-tag": tag})
+    return {(answer.status, answer.text) for answer in answers}
+
+
+def assert_latest_is_like_an_unknown_tag(cluster, host):
+    answers = list_answers(cluster, host, "latest")
+    assert answers == list_answers(cluster, host, "unknown")
+    assert list_versions(cluster, host, "latest") <= {"v1"}
+    assert list_versions(cluster, host) == {"v1"}
+
+
 def build_app(version, *traffic):
     app = builders.knative_service(annotations={})
     container = {"image": "app", "env": [{"name": "VERSION", "value": version}]}
@@ -155,7 +168,7 @@ def test_no_public_request_selects_a_private_tag(kingress, obstacle, gateway):
 
 @pytest.mark.parametrize("gateway", GATEWAYS)
 @pytest.mark.parametrize("obstacle", tiers.sample(["", "pause", "crash"]))
-def test_an_inference_service_ignores_the_header_of_a_private_tag(obstacle, gateway):
+def test_an_inference_service_treats_a_private_tag_like_an_unknown_one(obstacle, gateway):
     first = replace(KNATIVE, has_tags=True, has_mapping=True)
     second = replace(first, canary=Model("v2")).build()
     hosts = first.format_host("m"), first.format_host("m-predictor"), MAPPING.name
@@ -163,7 +176,26 @@ def test_an_inference_service_ignores_the_header_of_a_private_tag(obstacle, gate
         assert [list_versions(cluster, host, "latest") for host in hosts] == [{"v2"}] * 3
         obstruct(cluster, SERVICE, obstacle)
         patch(cluster, PRIVATE_TAG, labels={KNATIVE_LABEL: "cluster-local"})
-        assert [list_versions(cluster, host, "latest") for host in hosts] == [{"v1"}] * 3
+        for host in hosts:
+            assert_latest_is_like_an_unknown_tag(cluster, host)
+
+
+@pytest.mark.parametrize("gateway", tiers.sample(["istio", "gateway_api"]))
+@pytest.mark.parametrize(
+    "caller", [{"transformer": "t1"}, {"explainer": "e1"}, {"graph_timeout": 1}], ids=str
+)
+def test_no_refusal_names_a_private_tag(caller, gateway):
+    first = replace(KNATIVE, has_tags=True, **caller)
+    second = replace(first, canary=Model("v2"))
+    with start(gateway, *filter(None, first.build().values()), second.build()[SERVICE]) as cluster:
+
+        def list_named_tags():
+            text = json.dumps([obj.get("spec") for obj in cluster.api.objects.values()])
+            return set(re.findall(r"-m-predictor\S* for (latest|prev)\b", text))
+
+        assert list_named_tags() == {"latest", "prev"}
+        patch(cluster, PRIVATE_TAG, labels={KNATIVE_LABEL: "cluster-local"})
+        assert list_named_tags() == {"prev"}
 
 
 @pytest.mark.slow
@@ -186,7 +218,8 @@ def test_a_private_tag_returns_as_a_private_one(away, gateway):
         assert PRIVATE_TAG not in cluster.api.objects
         cluster.apply(second.build()[SERVICE])
         cluster.settle()
-        assert seen == {"v1"}
+        assert seen <= {"v1"}
+        assert_latest_is_like_an_unknown_tag(cluster, hosts[0])
 
         patch(cluster, PRIVATE_TAG, labels={KNATIVE_LABEL: None})
         assert [list_versions(cluster, host, "latest") for host in hosts] == [{"v2"}] * 2
@@ -259,4 +292,4 @@ def test_a_private_tag_leaves_the_same_tag_of_another_component_public(gateway):
         patch(cluster, PRIVATE_TAG._replace(name="latest-m-explainer"), labels=labels)
         assert list_versions(cluster, first.format_host("m"), "latest") == {"v2"}
         patch(cluster, PRIVATE_TAG, labels=labels)
-        assert list_versions(cluster, first.format_host("m"), "latest") == {"v1"}
+        assert_latest_is_like_an_unknown_tag(cluster, first.format_host("m"))

@@ -64,6 +64,12 @@ def list_private_targets(obj: Raw, reader: Reader) -> set[Target]:
     return private
 
 
+def list_private_tags(obj: Raw, component: str, reader: Reader) -> set[str]:
+    """Return the tags of a component that are labeled private. No response may name them."""
+    targets = list_private_targets(obj, reader)
+    return {target.tag for target in targets if target.tag and target.component == component}
+
+
 def has_private_explainer(obj: Raw, reader: Reader) -> bool:
     """Return whether a service has an explainer that no request from outside may reach."""
     if not (

@@ -24,6 +24,7 @@ from ingressctl.sources.kserve.common import (
     deployment_modes,
     domain_templates,
     gateways,
+    private_hosts,
 )
 from ingressctl.sources.kserve.inferenceservice import in_cluster, tag_forwarding, tags
 from ingressctl.sources.kserve.inferenceservice.routes import tag_headers
@@ -38,7 +39,7 @@ class LostTag(Value, frozen=True):
     service: Ref
     header: str
     hosts: dict[str, str]
-    """The host of each tag."""
+    """The host of each tag that is not private."""
     remedy: str
 
 
@@ -124,11 +125,12 @@ def _list_hosts(service: InferenceService, reader: Reader) -> dict[str, str]:
         public = tags.read(service, "Standard", reader).hosts
         return {**tags.list_service_hosts(service, service.canaries, reader), **public}
     predictor = service.object_name("predictor")
+    hidden = private_hosts.list_private_tags(service.raw, "predictor", reader)
     return {
         tag: urls.get_host(get_text(target, "url"))
         or domain_templates.format_internal_host(service, f"{tag}-{predictor}", reader)
         for target in _list_targets(service)
-        if (tag := get_text(target, "tag"))
+        if (tag := get_text(target, "tag")) and tag not in hidden
     }
 
 

@@ -105,19 +105,20 @@ def _build_forwarding_rules(rule: Rule, context: RoutingContext) -> Iterator[Rul
 
 def _list_shared_tags(context: RoutingContext) -> list[str]:
     """Return the predictor's tags that are not private, since the transformer may be public."""
-    private = private_hosts.list_private_targets(context.service.raw, context.reader)
-    served = _select_tag_hosts("predictor", context)
-    return [tag for tag in served if Target("predictor", tag) not in private]
+    private = private_hosts.list_private_tags(context.service.raw, "predictor", context.reader)
+    return [tag for tag in _select_tag_hosts("predictor", context) if tag not in private]
 
 
 def _list_hosts(context: RoutingContext) -> dict[str, str]:
-    """Return the host of each of the predictor's tags, which is public if the tag is."""
+    """Return the host of each of the predictor's tags that a refusal may name."""
     service, reader = context.service, context.reader
-    hosts = _render_hosts(_list_tags(_get_status("predictor", context)), "predictor", context)
+    hidden = private_hosts.list_private_tags(service.raw, "predictor", reader)
+    named = (tag for tag in _list_tags(_get_status("predictor", context)) if tag not in hidden)
+    hosts = _render_hosts(named, "predictor", context)
     public = dict(component_hosts.iter_knative_hosts("predictor", context))
-    private = private_hosts.list_private_targets(service.raw, reader)
+    is_private = Target("predictor") in private_hosts.list_private_targets(service.raw, reader)
     for tag in hosts:
-        if "" in public and not private_hosts.is_covered(Target("predictor", tag), private):
+        if "" in public and not is_private:
             with suppress(naming.InvalidNameError):  # a predicted status has no URLs of tags
                 render = partial(component_hosts.render_knative_host, service, "predictor", reader)
                 hosts[tag] = public.get(tag) or render(tag)

@@ -75,10 +75,8 @@ def build_refusal(rule: Rule, header: str, text: str, tag: str = "") -> Rule:
 def format_redirect(caller: str, hosts: Mapping[str, str]) -> str:
     """Return the error of a caller that would drop the tag. `hosts` are those of the tags."""
     listed = ", ".join(f"{host} for {tag}" for tag, host in islice(hosts.items(), _MAX_HOSTS))
-    return (
-        f"The {caller} is not known to forward the {TAG_REFUSAL} to the predictor. "
-        f"Send the predictor's input to the tag's host: {listed}"
-    )
+    cause = f"The {caller} is not known to forward the {TAG_REFUSAL} to the predictor."
+    return f"{cause} Send the predictor's input to the tag's host: {listed}" if hosts else cause
 
 
 def _can_match_any_tag(context: RoutingContext) -> bool:

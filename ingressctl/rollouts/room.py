@@ -25,6 +25,9 @@ def assign(split: Split, result: Sizing, now: datetime) -> Sizing:
     if split.served or split.settled:
         return replace(result, size=size and replace(size, stalled_since=None))
     if split.is_open and split.is_wanted:
+        if stable.lacks_room and not (stable.placed or split.has_no_spare or split.is_promoting):
+            subject = f"the stable version to get a pod: {stable.shortage}"
+            return replace(result, share=0, canary=STOPPED, wait=Wait(Reason.STABLE, subject))
         return _watch_gap(split, result, size, now) if size else result
     if split.is_promoted and idle.ready and not stable.ready:
         return result  # the traffic has fallen back to it

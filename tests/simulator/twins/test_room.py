@@ -48,6 +48,20 @@ def test_an_aborted_model_does_not_wait_for_the_node_of_an_evicted_pod(setup):
 
 
 @in_each_setup
+@pytest.mark.parametrize("room", tiers.sample(["nodes", "quota"]))
+def test_a_canary_that_waits_for_room_does_not_keep_that_of_an_evicted_pod(setup, room):
+    with scenes.start(setup, pause_at(10), **{room: 1}) as scene:
+        scene.apply("model", "good")
+        scene.cluster.run(120)
+        scene.apply("evict")
+        assert scene.count_down(900) <= RESTART_SECONDS + scenes.STOP_SECONDS
+        assert (scene.ready, scene.team.shares) == ({"v1": 1}, {"v1": 100})
+
+        scene.apply("room", {})
+        scene.reach_share(10)
+
+
+@in_each_setup
 @pytest.mark.parametrize(("kind", "cause"), [("missing", "download"), ("refused", "not signed")])
 def test_the_gap_ends_if_the_new_pod_cannot_start(setup, kind, cause):
     with scenes.start(setup, ONLY_POD, quota=1) as scene:

@@ -101,6 +101,7 @@ def count_below_minimum(run, tick):
     recent = _list_recent(run.samples, tick, _count_recovery_seconds(run))
     is_room_full = any(sample.is_room_full for sample in recent) and _is_moving(run, tick)
     short = _is_short_by_consent(run, tick) + is_room_full + _count_lowered(run, tick)
+    short += _count_unplanned(run, tick)
     return short + _count_lost(run, tick) + _count_sized_by_kserve(run, tick)
 
 
@@ -121,7 +122,9 @@ def count_surplus(run, tick):
     minimum = max(moment.bounds["minReplicas"] for moment in run.moments[: tick + 1])
     abandoned = len(edits) * max(minimum, 1) if is_stuck else 0
     updating = run.samples[tick].largest if _has_rolling_update(run, tick) else 0
-    return abandoned + updating + _has_idle_predictor(run, tick)
+    # With a metric of both versions, each gets pods for all traffic, and the need is rounded up.
+    rounding = run.history.metric == "both" and _is_moving(run, tick)
+    return abandoned + updating + rounding + _has_idle_predictor(run, tick)
 
 
 def count_final_pods(run, twin):
@@ -139,6 +142,8 @@ def may_fill_quota(run, tick):
     """While traffic moves, a rollout may take the quota's last pod."""
     moment, progress, sample = run.moments[tick], run.moments[tick].progress, run.samples[tick]
     if sample.created < sample.room and _count_stuck_terminating(run, tick):
+        return True
+    if sample.largest == 1 and _has_idle_predictor(run, tick):  # a revert needs that pod
         return True
     if not _is_moving(run, tick):
         return _count_sized_by_kserve(run, tick) or count_asked(run, tick) >= sample.room
@@ -161,7 +166,15 @@ def may_be_unready(run, tick):
         return True
     if _has_happened(run, tick, *EDITS, "load", "room", "evict", "crash", "abort"):
         return True
-    return is_blocked and (_is_moving(run, tick) or _count_stuck_terminating(run, tick))
+    if _is_replaced_in_place(run, tick, count_asked(run, tick)):
+        return True
+    if is_blocked:
+        return _is_moving(run, tick) or _count_stuck_terminating(run, tick)
+    recent = _list_recent(run.samples, tick, _count_recovery_seconds(run))
+    has_got_room = any(item.is_short_of_room for item in recent)
+    progress = run.moments[tick].progress
+    is_changing_hands = progress and (progress.stage == "Promoting" or progress.wait == "Draining")
+    return has_got_room or (is_changing_hands and _is_moving(run, tick))
 
 
 def _is_moving(run, tick):
@@ -187,6 +200,8 @@ def _is_short_by_consent(run, tick):
     """`maxSurge: 0` allows one pod less while the traffic moves."""
     recent = _list_recent(run.moments, tick, _count_recovery_seconds(run))
     sizes = (moment.progress.size for moment in recent if moment.progress)
+    if _is_replaced_in_place(run, tick, count_asked(run, tick)):
+        return True
     return any(size and size.outage_since for size in sizes) and _is_moving(run, tick)
 
 
@@ -204,11 +219,24 @@ def _is_down_by_consent(run, tick):
     holders = {
         (size.is_stable_stopped, size.is_stable_restarting) if size else () for size in sizes
     }
-    is_exchanged = any(map(any, holders))
-    is_replaced = _has_happened(run, tick, "skip", "promote", "revert") and run.history.has_no_spare
-    if is_replaced:  # a fix takes the pod from a canary, or in place from a Standard-mode predictor
-        return is_exchanged or run.history.setup == "alone-Standard"
-    return is_exchanged and len(holders) > 1
+    if any(map(any, holders)):  # an edit can also take the pod from one canary for the next
+        return len(holders) > 1 or _has_happened(run, tick, *EDITS, seconds=seconds)
+    return _is_replaced_in_place(run, tick, 1)
+
+
+def _is_replaced_in_place(run, tick, pods):
+    """With `maxSurge: 0`, a Standard-mode predictor gets an accepted model one pod at a time."""
+    if run.history.setup != "alone-Standard" or not run.history.has_no_spare:
+        return False
+    seconds = pods * _count_recovery_seconds(run)
+    return _has_happened(run, tick, "skip", "promote", "revert", seconds=seconds)
+
+
+def _count_unplanned(run, tick):
+    """While an abort has removed the plan, the serving revision has only its own minimum."""
+    if run.history.setup != "alone-Knative" or not _has_happened(run, tick, "abort"):
+        return 0
+    return max(run.moments[tick].bounds["minReplicas"] - run.history.bounds["minReplicas"], 0)
 
 
 def _count_lowered(run, tick):

@@ -123,7 +123,8 @@ class Run:
         """Raises ViolationError if `maxSurge: 0` has not made room for an urgent fix."""
         team = self.team
         is_fix = self.kinds.get(team.canary or team.predictor) == "fix"
-        if is_fix and self.history.has_no_spare and team.shares[team.predictor] != 100:
+        has_room = self.history.has_no_spare and self.samples[-1].room >= self.bounds["minReplicas"]
+        if is_fix and has_room and team.shares[team.predictor] != 100:
             raise ViolationError("an urgent fix serves", f"{team.shares}: {self.progress}")
 
     def check_quiet(self):

@@ -59,7 +59,7 @@ class Traffic:
 
     def _tick(self):
         cluster = self._cluster
-        state = (cluster.changed_at, self.pods)
+        state = (cluster.changed_at, self.pods, cluster.pods.room)
         if state != self._state:
             self._state, self._changed_at = state, cluster.loop.time()
             self._read()

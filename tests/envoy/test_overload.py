@@ -31,11 +31,15 @@ def list_finished(started):
 
 
 async def wait_until_stalled(started):
-    """Return the most that one upload has sent, once none makes progress."""
+    """Return the most that the gateway has read of one upload, once none makes progress.
+
+    Linux grows the receive queue of the gateway's socket by how fast the first bytes were read, so
+    the queue is not counted.
+    """
     before = None
     while before != (before := [item.sent for item in started]):
         await asyncio.sleep(0.5)
-    return max(before)
+    return max(item.sent - item.count_unread() for item in started)
 
 
 async def test_the_gateway_limits_each_backend_and_says_why():
@@ -56,7 +60,7 @@ async def test_the_gateway_limits_each_backend_and_says_why():
         )
         assert set(list_finished(large + small)) == {(503, cause)}
         assert await Upload(rig.port, "healthy", SIZE).response == (200, "ok")
-        # This includes the socket buffers of the client, Envoy and the server.
+        # This includes the socket buffers of the client and the server.
         assert await wait_until_stalled([item for item in large if not item.response.done()]) < SIZE
         assert len(list_finished(large + small)) == 8
         for element in large + small:

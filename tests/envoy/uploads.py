@@ -5,6 +5,7 @@ from __future__ import annotations
 import asyncio
 import contextlib
 import socket
+from pathlib import Path
 
 from ingressctl.core.model import External, RewriteHost, SetHeaders, WeightedBackend
 from ingressctl.providers.envoy.upstream.service_discovery import Address
@@ -65,7 +66,16 @@ class Upload:
 
     def __init__(self, port, host, size):
         self.sent = 0
+        self._ports = ()
         self.response = asyncio.create_task(self._run(port, host, size))
+
+    def count_unread(self):
+        """Return the sent bytes that wait in the receive queue of the server's socket."""
+        lines = Path("/proc/net/tcp").read_text().splitlines()[1:]
+        for _, local, remote, _, queues, *_ in map(str.split, lines):
+            if (int(local[-4:], 16), int(remote[-4:], 16)) == self._ports:
+                return int(queues.partition(":")[2], 16)
+        raise LookupError(f"no connection between the ports {self._ports}")
 
     async def _run(self, port, host, size):
         """Return the status and the body, or 0 and the error."""
@@ -74,6 +84,7 @@ class Upload:
             # Thousands of clients with the default buffers would exhaust the machine's TCP memory.
             client.setsockopt(socket.SOL_SOCKET, socket.SO_SNDBUF, 1 << 16)
             await asyncio.get_running_loop().sock_connect(client, (LOOPBACK, port))
+            self._ports = port, client.getsockname()[1]
             sender = asyncio.create_task(self._send(client, host, size))
             try:
                 return await read_response(client)

@@ -12,6 +12,7 @@ import yaml
 from ingressctl.api.refs import ref_of
 from ingressctl.cli.output import progress
 from ingressctl.plan.traffic.checks import harms
+from ingressctl.plan.traffic.model import TrafficChange
 from tests import builders
 from tests.cli.cli_runner import run
 from tests.cli.traffic_reports import DOMAIN, PRIVATE, preview, report, service, virtual_service
@@ -163,9 +164,7 @@ def test_no_progress_in_a_pipe(tmp_path, monkeypatch):
 def test_losing_the_prev_host_is_routine_only_if_the_canary_ends(percent, is_routine):
     old, new = service(canaryTrafficPercent=10), service(canaryTrafficPercent=percent)
     before, after = (SimpleNamespace(reader={ref_of(obj): obj}) for obj in (old, new))
-    lost = SimpleNamespace(
-        kind="lost", owner=ref_of(old), host="prev-iris-predictor.ns.example.com"
-    )
+    lost = TrafficChange("lost", ref_of(old), "", host="prev-iris-predictor.ns.example.com")
     assert harms._ends_canary(lost, before, after) == is_routine
 
 

@@ -120,7 +120,8 @@ def run(bed: Bed) -> Iterator[Repository]:
     """Run the controller and the web server. Raises UnavailableError."""
     program = kserve.find_folder(*FILES) / _PROGRAM
     versions.record("kustomize-controller", versions.describe_program(program))
-    bed.add_crds([obj for name in _CRDS for obj in kserve.load(name)])
+    if "kustomizations." not in bed.kubectl("get", "crds", "-o=name"):  # tests share a cluster
+        bed.add_crds([obj for name in _CRDS for obj in kserve.load(name)])
     archives = bed.folder / "flux-archives"
     archives.mkdir()
     controller = Process(

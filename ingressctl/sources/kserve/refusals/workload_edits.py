@@ -66,7 +66,7 @@ def _suggest_rename(
     if name := after.spec.predictor.name:
         return (
             f"add a canary named {name}, wait until it is ready, give it all traffic, and only "
-            "then set spec.predictor.name"
+            "then set spec.predictor.name; KServe allows a new name only with a new storageUri"
         )
     # A canary needs a name, so the unnamed predictor cannot start as one.
     return (

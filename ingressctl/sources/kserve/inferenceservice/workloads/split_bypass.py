@@ -54,7 +54,9 @@ class Bypass(Value, frozen=True):
     @property
     def help(self) -> str:
         """The remedy with its command."""
-        return f"{self.remedy}, with `{self.command}`" if self.command else self.remedy
+        if not self.command:
+            return self.remedy
+        return f"{self.remedy} in the manifest, or if you apply none, with `{self.command}`"
 
     def to_finding(self, service: InferenceService) -> Finding:
         """Return the warning for the service whose split is bypassed."""

@@ -617,7 +617,8 @@ URL_STOPS_ANSWERING = define(
 )
 """Cause: A URL that answers before the change does not answer after it. A service or route is
 deleted, renamed or made private, its domain changes, or its backend can no longer be reached. The
-level is lowered to `info` for the tag host and tag header of a finished canary, and for `prev`.
+level is lowered to `info` for the tag host and tag header of a finished canary, for `prev`, and
+for the unusable tags that a service refuses once it has tag routing.
 
 Example: The label removes the public host `iris-default.example.com`.
 

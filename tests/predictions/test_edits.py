@@ -306,6 +306,27 @@ def test_the_end_of_a_tag_passes_check(tmp_path, end, env, setup, provider):
     assert "info [IC3501]" in result.out
 
 
+@pytest.mark.parametrize("provider", ["istio", "gateway_api", "envoy"])
+@pytest.mark.parametrize("mode", ["Standard", "Knative"])
+@pytest.mark.parametrize(("labels", "code"), [({}, 0), (KSERVE_LABEL, 1)], ids=["", "and private"])
+def test_enabling_tag_routing_passes_check(tmp_path, mode, provider, labels, code):
+    for name, obj in (("old", service()), ("new", builders.annotate(service(labels=labels), TAGS))):
+        objects = [*build_configuration("ingressctl", mode), obj]
+        (tmp_path / f"{name}.yaml").write_text(yaml.safe_dump_all(objects))
+    files = ("-f", tmp_path / "new.yaml", "--against", tmp_path / "old.yaml")
+    result = run("check", *files, "--setup", "ingressctl", "--provider", provider)
+    assert result.code == code, result.out
+    assert code or "only for some values of the header knative-serving-tag" in result.out
+
+
+@pytest.mark.parametrize("provider", ["istio", "gateway_api"])
+def test_the_host_of_the_stable_tag_counts_as_no_share(tmp_path, provider):
+    old = with_canary(100)
+    new = old | {"spec": {"predictor": old["spec"]["canary"][0]["predictor"]}}
+    result = check_edit(tmp_path, "beside", "Standard", provider, old, new)
+    assert ("IC3501" in result.out, "IC7403" in result.out) == (True, False), result.out
+
+
 def test_the_end_of_a_tag_excuses_no_other_lost_url(tmp_path):
     private = service(uri="gs://m/2", labels=KSERVE_LABEL)
     result = check_edit(tmp_path, "ingressctl", "Standard", "istio", with_canary(10), private)

@@ -244,7 +244,7 @@ class _Comparison:
         # A rule is lost only in part if another of its requests is still answered.
         for key, change in found.items():
             is_partial = change.kind == "lost" and key.old_match in still_served
-            yield replace(change, detail="some requests only") if is_partial else change
+            yield replace(change, detail=_describe_part(change)) if is_partial else change
 
     def _is_local_effect(
         self, effect: Effect, host: str, old: Destination | None, new: Destination | None
@@ -543,6 +543,11 @@ def _format_timeout(seconds: float | None) -> str:
     if seconds is None:
         return "gateway default"
     return "none" if math.isinf(seconds) else f"{seconds:g}s"
+
+
+def _describe_part(change: TrafficChange) -> str:
+    headers = " and ".join(change.list_unmatched_headers())
+    return f"only for some values of the header {headers}" if headers else "some requests only"
 
 
 def _format_url(host: str, request: Request, old_match: str, new_match: str) -> str:

@@ -111,6 +111,14 @@ class TrafficChange(Value, frozen=True):
         }
         return [name for name in sorted(required) if self.request.headers.get(name) == value]
 
+    def list_unmatched_headers(self) -> list[str]:
+        """Return the request's headers that its rule did not read before."""
+        if self.request is None or self.before is None:
+            return []
+        matches = self.before.rule.matches
+        read = {header.name.lower() for item in matches for header in item.match.headers}
+        return sorted(self.request.headers.keys() - read)
+
 
 def format_shares(shares: Shares) -> str:
     """Format ``a:80 70%, b:80 30%``, omitting a share of 100%."""

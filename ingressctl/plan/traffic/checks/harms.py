@@ -6,11 +6,12 @@ import re
 from collections import Counter
 from collections.abc import Iterator, Mapping
 
+from ingressctl.api.annotations import keys
 from ingressctl.api.formats.mappings import get_mapping, get_text, list_items
 from ingressctl.api.formats.spelling import build_word_pattern
 from ingressctl.api.kserve import inferenceservices
 from ingressctl.api.records import replace
-from ingressctl.api.refs import Raw, Ref
+from ingressctl.api.refs import Raw, Ref, annotations_of
 from ingressctl.core import naming, presence
 from ingressctl.core.kinds import GATEWAY, HTTP_ROUTE, ISTIO_GATEWAY, VIRTUAL_SERVICE
 from ingressctl.core.results.outcome import Finding
@@ -42,7 +43,10 @@ def iter_findings(
         for owner, own in by_owner.items():
             state = before if kind == "lost" else after
             urls = f"URLs of {len(by_owner)} objects" if is_summarized else _summarize(own, state)
-            is_routine = all(_ends_canary(change, before, after) for change in own)
+            is_routine = all(
+                _ends_canary(change, before, after) or _refuses_ignored_tag(change, after)
+                for change in own
+            )
             yield Finding.of(code, owner, urls=urls).lower_if(is_routine)
     yield from _iter_left_gateways(changes, before)
 
@@ -102,6 +106,15 @@ def _summarize_selectors(changes: list[TrafficChange]) -> str:
 
 def _is_redirect(change: TrafficChange) -> bool:
     return bool(change.before and change.before.rule.status)
+
+
+def _refuses_ignored_tag(change: TrafficChange, after: RoutingState) -> bool:
+    """Return whether tag routing only starts to refuse a header that selected nothing before."""
+    annotations = annotations_of(after.reader.get(change.owner) or {})
+    if change.kind != "lost" or not inferenceservices.is_tag_routing_requested(annotations):
+        return False
+    header = annotations.get(keys.TAG_HEADER) or inferenceservices.DEFAULT_TAG_HEADER
+    return bool(change.detail) and change.list_unmatched_headers() == [header.lower()]
 
 
 def _ends_canary(change: TrafficChange, before: RoutingState, after: RoutingState) -> bool:

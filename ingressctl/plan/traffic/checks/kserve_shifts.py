@@ -79,7 +79,9 @@ def _check_shift(
 ) -> Iterator[Finding]:
     if change.before is None or change.after is None or change.kind == "lost":
         return
-    if change.request and change.request.headers:  # a tag has no share of the traffic
+    predictor = f"{service.name}-predictor"
+    is_tag_host = f"stable-{predictor}" in change.host or f"{predictor}-stable" in change.host
+    if is_tag_host or (change.request and change.request.headers):  # a tag has no share
         return
     old_shares, new_shares = dict(change.before.backends), dict(change.after.backends)
     served = models.compare(change)

@@ -344,6 +344,8 @@ metadata: {name: inferenceservice-config, namespace: kserve}
 data:
   ingress: |
     {"ingressGateway": "kserve/edge",
+     "localGateway": "knative-serving/knative-local-gateway",
+     "localGatewayService": "knative-local-gateway.istio-system.svc.cluster.local",
      "ingressDomain": "example.com",
      "pathTemplate": "/serving/{{ .Namespace }}/{{ .Name }}"}
 ---

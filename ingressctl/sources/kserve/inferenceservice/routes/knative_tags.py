@@ -168,6 +168,8 @@ def _is_following_kserve(context: RoutingContext) -> bool:
 def _is_lasting(tag: str, host: str, component: str, context: RoutingContext) -> bool:
     """Return whether a tag in the status is served already, and KServe is not about to drop it."""
     service = context.service
+    if tag == PREVIOUS_TAG and rollout_pins.get_pinned(service.raw, component):
+        return True  # the pinned Route has it, whatever KServe writes
     percent = getattr(service.spec, component).canaryTrafficPercent
     if tag == PREVIOUS_TAG and percent in (None, FULL_PERCENT):
         return False

@@ -28,7 +28,7 @@ GATEWAY_NOT_FOUND = define(
     "IC5001",
     "error",
     "gateway not found",
-    "{kind} {gateway} does not exist, so the route is not served",
+    "{kind} {gateway} does not exist, so it cannot serve the route",
     "{remedy}",
 )
 """Cause: A route binds to a gateway that does not exist, so it is not served. A gateway counts as

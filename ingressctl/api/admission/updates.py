@@ -75,5 +75,5 @@ def _validate_rename(new: InferenceService, stored: InferenceService) -> Iterato
         yield FieldError(
             "predictor.name change requires a model change",
             "spec.predictor.name",
-            "give the predictor the canary's storageUri too, or keep its name",
+            "give the predictor another storageUri, such as a canary's, or keep its name",
         )

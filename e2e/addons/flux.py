@@ -123,7 +123,7 @@ def run(bed: Bed) -> Iterator[Repository]:
     if "kustomizations." not in bed.kubectl("get", "crds", "-o=name"):  # tests share a cluster
         bed.add_crds([obj for name in _CRDS for obj in kserve.load(name)])
     archives = bed.folder / "flux-archives"
-    archives.mkdir()
+    archives.mkdir(exist_ok=True)
     controller = Process(
         program.name,
         [program, "--metrics-addr=0", "--health-addr=0"],

@@ -149,6 +149,22 @@ def test_an_urgent_fix_gets_the_only_pod_in_standard_mode_and_a_runtime_does_not
         assert (scene.count_down(300), scene.ready) == (0, {"v2": 1})
 
 
+@pytest.mark.parametrize("room", tiers.sample([{"nodes": 5}, {"nodes": 4}, {}]))
+def test_an_urgent_fix_after_a_success_returns_no_traffic_to_the_earlier_model(room):
+    plan = {"steps": [{"weight": 100}]}
+    with scenes.start("alone-Standard", plan, load=4, bounds=(1, 12)) as scene:
+        scene.apply("model", "good")
+        scene.reach_share(100)
+        scene.cluster.run(600)
+        scene.apply("room", room)
+        scene.apply("skip")
+        for _ in range(150):
+            scene.cluster.run(4)
+            assert not scene.team.shares["v1"]
+        assert (scene.requested, scene.team.shares) == ({"v3": 4}, {"v3": 100})
+        assert scene.run.samples[-1].is_ready
+
+
 def test_a_model_that_is_promoted_before_it_has_a_revision_gets_the_only_pod():
     with scenes.start("beside-Knative", ONLY_POD, quota=1) as scene:
         scene.apply("model", "good")

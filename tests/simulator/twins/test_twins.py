@@ -5,17 +5,13 @@ import os
 import pytest
 
 from tests import tiers
-from tests.simulator.invariants import ViolationError
 from tests.simulator.twins import histories, invariants
 from tests.simulator.twins.histories import Event, History
 
 SOAK_HISTORIES = int(os.environ.get("INGRESSCTL_TWIN_HISTORIES", "2000"))
 FIRST_SEED = int(os.environ.get("INGRESSCTL_TWIN_SEED", "0"))
 FOUND_FAULTS = (275, 280, 329, 410, 904, 1087, 1101, 1145, 1166, 1270, 1300, 1387, 1580, 1618, 1886)
-FOUND_IN_EMERGENCIES = (316, 319, 462, 1375, 1416)
-KNOWN_FAULTS = {
-    871: "a fix that has no room leaves a successful canary's traffic half returned, and unready",
-}
+FOUND_IN_EMERGENCIES = (316, 319, 462, 871, 1375, 1416)
 
 
 @pytest.mark.parametrize("seed", tiers.sample(range(100), 11))
@@ -33,17 +29,8 @@ def test_the_emergencies_that_have_found_a_fault(seed):
     invariants.run(histories.draw(seed))
 
 
-def mark_known_fault(seed):
-    if seed not in KNOWN_FAULTS:
-        return seed
-    mark = pytest.mark.xfail(reason=KNOWN_FAULTS[seed], raises=ViolationError, strict=True)
-    return pytest.param(seed, marks=mark)
-
-
 @pytest.mark.soak
-@pytest.mark.parametrize(
-    "seed", [mark_known_fault(seed) for seed in range(FIRST_SEED, FIRST_SEED + SOAK_HISTORIES)]
-)
+@pytest.mark.parametrize("seed", range(FIRST_SEED, FIRST_SEED + SOAK_HISTORIES))
 def test_many_histories(seed):
     invariants.run(histories.draw(seed))
 

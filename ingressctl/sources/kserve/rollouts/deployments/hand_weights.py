@@ -16,12 +16,14 @@ from ingressctl.api.kserve.rollouts import Progress
 from ingressctl.api.records import replace
 from ingressctl.api.traffic import FULL_PERCENT
 from ingressctl.core import control_annotations, waits
+from ingressctl.core.drift import workloads
 from ingressctl.core.kinds import DEPLOYMENT, SERVICE
 from ingressctl.core.results.outcome import Child, Outcome
-from ingressctl.core.status import stored_routes
+from ingressctl.core.status import stored_routes, workload_progress
 from ingressctl.core.values import Value
 from ingressctl.rollouts import room
 from ingressctl.rollouts.pools import Pool, Sizing, Split, count_part, divide_up
+from ingressctl.sources.kserve.inferenceservice.reconcile_state import StatusDraft
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
 from ingressctl.sources.kserve.inferenceservice.workloads import (
     canaries,
@@ -84,7 +86,11 @@ def drain(
         stored.phase == "RolledBack" and not stored.is_gradual
     ):
         return None
-    _, sizing = _decide(scope, stored, members)
+    is_idle = stored.is_complete and members[0].served == FULL_PERCENT
+    is_outdated = is_idle and _has_outdated_predictor(scope, build)
+    split, sizing = _decide(scope, stored, members, is_outdated=is_outdated)
+    if is_outdated and (split.stable.lacks_room or split.stable.is_stopped):
+        sizing = replace(sizing, stable=STOPPED)  # its rolling update would keep the old pod
     has_begun = stored.size is not None and stored.size.leaving
     if not ((sizing.share or has_begun) and sizing.size):
         return None
@@ -94,6 +100,20 @@ def drain(
     size = replace(sizing.size, leaving=stored.canary)
     served = max(sizing.share, members[0].served)  # the route does not have a lower share yet
     return _build(scope, build, members, sizing), replace(stored, size=size, served=served)
+
+
+def _has_outdated_predictor(scope: ServiceScope, build: Build) -> bool:
+    """Return whether the predictor has pods that are being replaced, and that no caller needs."""
+    ref = scope.build_ref(DEPLOYMENT, scope.service.object_name("predictor"))
+    stored = scope.get_deployment(ref.name)
+    is_bypassed = split_bypass.is_bypassed(scope.service, scope.reader)
+    if is_bypassed or not workload_progress.count_pods(stored):
+        return False
+    trial = build(replace(scope, draft=StatusDraft.of(scope.service, scope.reader)))
+    desired = next((child.body for child in trial.children if child.ref == ref), None)
+    if desired and not workloads.has_desired_template(stored, desired):
+        return True
+    return not workload_progress.is_rolled_out(stored)
 
 
 def _can_size(scope: ServiceScope, stored: Progress | None) -> bool:
@@ -179,7 +199,11 @@ def _count_carried(member: _Member, needed: int) -> int:
 
 
 def _decide(
-    scope: ServiceScope, stored: Progress | None, members: Sequence[_Member]
+    scope: ServiceScope,
+    stored: Progress | None,
+    members: Sequence[_Member],
+    *,
+    is_outdated: bool = False,
 ) -> tuple[Split, Sizing]:
     weight, served = sum(item.weight for item in members), sum(item.served for item in members)
     routes = stored_routes.list_objects(scope.service.owner, scope.reader)
@@ -187,6 +211,8 @@ def _decide(
     step, before = hand_steps.build(scope, stored, weight, served, is_moving=is_moving)
     pool = _join(members, before.size.needed if before.size else 1)
     split = sizes.build_split(scope, pool, step, before, *(item.deployment for item in members))
+    if is_outdated:  # a share would go to the model that the canary has superseded
+        split = replace(split, stable=replace(split.stable, ready=0))
     if _must_keep_predictor(scope, split):
         split = replace(split, max_surge=Surge("100%"))  # the predictor has more than its share
     return split, hand_steps.decide(scope, split, step, before)

@@ -79,11 +79,14 @@ def _list_pending(
     status: Mapping[str, Any], result: ReconcileResult, snapshot: Snapshot
 ) -> Iterator[str]:
     written = {*map(ref_of, result.changes.created), *map(ref_of, result.changes.changed)}
+    rollout = result.outcome.rollout
+    is_reverted = rollout and rollout.progress.is_reverted  # its latest revision never gets a pod
     for ref in (child.ref for child in result.outcome.children):
         if ref.group_kind not in (DEPLOYMENT, KNATIVE_SERVICE):
             continue
         stored = snapshot.get(ref)
-        if ref in written or (stored and not workload_progress.is_rolled_out(stored)):
+        is_updating = stored and not (is_reverted or workload_progress.is_rolled_out(stored))
+        if ref in written or is_updating:
             yield f"{ref} is being updated"
     if conditions.get_status(status, _CANARIES_READY) == "False":
         yield "a canary is not ready"

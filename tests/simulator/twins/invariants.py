@@ -120,11 +120,13 @@ def _find_unready(planned, twin, tick):
         return ""
     if sample.is_quota_full and not excuses.may_fill_quota(planned, tick):
         return "its quota is full"
-    # Ready is about the latest revision, so one without a pod need not have it, as after a revert.
+    # Ready is about the latest revision, so one without a pod need not have it. After a revert it
+    # never gets one, and the service is ready unless KServe writes the conditions.
     progress = planned.moments[tick].progress
-    is_due = (
-        sample.has_new_pod and not (progress and progress.is_reverted)
-    ) or planned.team.mode == "Standard"
+    if progress and progress.is_reverted:
+        is_due = planned.history.setup == "alone-Knative"
+    else:
+        is_due = sample.has_new_pod or planned.team.mode == "Standard"
     is_wrong = is_due and not (sample.is_ready or excuses.may_be_unready(planned, tick))
     return "it is unready" if is_wrong else ""
 

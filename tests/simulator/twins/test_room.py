@@ -2,6 +2,7 @@
 
 import pytest
 
+from ingressctl.core.status import conditions
 from tests import tiers
 from tests.simulator.busy_services import SIZED_SETUPS
 from tests.simulator.failures import KNATIVE_SETUPS
@@ -213,3 +214,22 @@ def test_wait_ends_after_a_revert_to_the_model_that_serves(setup, room):
 
         scene.team.edit_runtime("b")
         assert not scene.is_wait_met("rollout")
+
+
+@pytest.mark.parametrize("room", tiers.sample(["quota", "nodes"]))
+@pytest.mark.parametrize(("kind", "seconds"), tiers.sample([("good", 150), ("missing", 600)]))
+@pytest.mark.parametrize("edit", tiers.sample([("evict",), ("model", "good")], unpack=False))
+def test_a_service_is_ready_after_a_revert_while_its_only_pod_serves(room, kind, seconds, edit):
+    with scenes.start("alone-Knative", ONLY_POD, **{room: 1}) as scene:
+        scene.apply("model", kind)
+        scene.cluster.run(seconds)
+        scene.apply("revert")
+        scene.cluster.run(RESTART_SECONDS)
+        assert all(sample.is_ready for sample in scene.watch(1200))
+        assert not conditions.get_status(scene.team.stored["status"], "Reconciling")
+
+        scene.apply(*edit)
+        scene.cluster.run(20)
+        assert conditions.get_status(scene.team.stored["status"], "Ready") != "True"
+        scene.cluster.run(400)
+        assert conditions.get_status(scene.team.stored["status"], "Ready") == "True"

@@ -11,7 +11,7 @@ from tests.simulator.twins.histories import Event, History
 SOAK_HISTORIES = int(os.environ.get("INGRESSCTL_TWIN_HISTORIES", "2000"))
 FIRST_SEED = int(os.environ.get("INGRESSCTL_TWIN_SEED", "0"))
 FOUND_FAULTS = (275, 280, 329, 410, 904, 1087, 1101, 1145, 1166, 1270, 1300, 1387, 1580, 1618, 1886)
-FOUND_IN_EMERGENCIES = (316, 319, 462, 871, 1375, 1416)
+FOUND_IN_EMERGENCIES = (316, 319, 462, 547, 871, 1375, 1416)
 
 
 @pytest.mark.parametrize("seed", tiers.sample(range(100), 11))

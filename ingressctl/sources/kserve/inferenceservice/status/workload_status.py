@@ -13,7 +13,9 @@ from urllib.parse import urlsplit
 
 from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.knative.names import build_revision_name
+from ingressctl.api.kserve import rollouts
 from ingressctl.api.kserve.inferenceservices import Canary
+from ingressctl.api.observed_generation import is_outdated
 from ingressctl.api.refs import Raw, controller_of, uid_of
 from ingressctl.api.switches import Switch
 from ingressctl.api.traffic import FULL_PERCENT
@@ -229,18 +231,28 @@ def _reset_stale_readiness(scope: ServiceScope, component: str, *, exists: bool)
 def _copy_knative_conditions(
     scope: ServiceScope, component: str, status: Mapping[str, Any], *, is_starting: bool
 ) -> None:
-    kinds = {
-        "Ready": readiness.READY[component],
-        "RoutesReady": ROUTE_READY[component],
-        "ConfigurationsReady": CONFIGURATION_READY[component],
+    sources = {
+        readiness.READY[component]: "RoutesReady" if _is_reverted(scope, component) else "Ready",
+        ROUTE_READY[component]: "RoutesReady",
+        CONFIGURATION_READY[component]: "ConfigurationsReady",
     }
-    for condition in status.get("conditions") or ():
-        kind = kinds.get(condition.get("type"))
-        if kind:
+    for kind, source in sources.items():
+        if condition := conditions.get_condition(status, source):
             state = ConditionState.of(condition)
             if is_starting and state.status == "False":
                 state = state._replace(status="Unknown")
             scope.draft.conditions.set(kind, *state)
+
+
+def _is_reverted(scope: ServiceScope, component: str) -> bool:
+    """Return whether the only pod serves the spec, so that the latest revision never gets one."""
+    raw = scope.service.raw
+    if "workloads" not in scope.reader.settings.write or is_outdated(raw):
+        return False
+    progress = rollouts.read_progress(raw)
+    if progress is None or progress.canary != component:
+        return False
+    return progress.is_reverted and not progress.is_stable_down
 
 
 def _predict_first_status(

@@ -203,9 +203,8 @@ def _withhold(
         return [{**latest, "percent": 0}, *stable]
     targets = revision_traffic.split(component.stable.name, "", 0, tags)
     # A frozen Route would keep the public hosts of a service that has just become private.
-    if progress.phase == "RolledBack" or visibility.has_local_workloads(
-        scope.service, scope.reader
-    ):
+    is_over = progress.phase == "RolledBack" or progress.is_reverted
+    if is_over or visibility.has_local_workloads(scope.service, scope.reader):
         return targets
     return revision_traffic.add_standby(
         component.routing, targets, component.stable, [component.latest]

@@ -3,6 +3,10 @@
 Each excuse has a limit in pods and one in seconds. Most last for one *recovery*: the time in which
 a pod stops, another loads, and the autoscalers see that. One that lasts while a step stands still
 ends after `MAX_STEP_SECONDS`, by when a history has applied the remedy that the status names.
+
+These have no limit in seconds, because only an edit or more room ends their cause: `count_slower`,
+`is_left_to_knative`, the pod of a canary that KServe keeps after a rollback, KServe's conditions
+after a revert to the only pod's model, and an urgent fix whose `minReplicas` does not fit.
 """
 
 import math
@@ -81,7 +85,8 @@ def count_above_maximum(run, tick):
     """A lower maximum may be meant for a new model, so it waits until KServe has written it."""
     if run.history.setup != "beside-Knative" or not run.samples[tick].is_quota_full:
         return 0
-    earlier = max(moment.bounds["maxReplicas"] for moment in run.moments[: tick + 1])
+    recent = _list_recent(run.moments, tick, _count_step_seconds(run))
+    earlier = max(moment.bounds["maxReplicas"] for moment in recent)
     return earlier - run.moments[tick].bounds["maxReplicas"]
 
 
@@ -182,7 +187,7 @@ def _is_moving(run, tick):
     recovery = _count_recovery_seconds(run)
     recent = (moment.progress for moment in _list_recent(run.moments, tick, recovery))
     is_open = any(item and (item.is_open or item.stage == "RollingBack") for item in recent)
-    seconds = MAX_STEP_SECONDS + 2 * run.history.load_seconds if is_open else recovery
+    seconds = _count_step_seconds(run) if is_open else recovery
     return _has_moved(run, tick, seconds) or _has_happened(run, tick, *EDITS, seconds=seconds)
 
 
@@ -193,6 +198,14 @@ def _count_sized_by_kserve(run, tick):
         return 0
     if _has_happened(run, tick, "promotion"):  # the predictor grows only once it has the traffic
         return count_asked(run, tick)
+    seconds = _count_step_seconds(run)
+    steps = {
+        item.progress and item.progress.step for item in _list_recent(run.moments, tick, seconds)
+    }
+    has_advanced = len(steps) > 1 or _has_moved(run, tick, seconds)
+    if not (has_advanced or _has_happened(run, tick, *EDITS, seconds=seconds)):
+        sample, is_rejected = run.samples[tick], progress and progress.phase == "RolledBack"
+        return int(bool(is_rejected) and (sample.is_room_full or sample.is_quota_full))
     return 1 + (count_asked(run, tick) * progress.share / 100 if progress else 0)
 
 
@@ -291,6 +304,10 @@ def _has_idle_predictor(run, tick):
 
 def _count_recovery_seconds(run):
     return 2 * WINDOW_SECONDS + run.history.stop_seconds + run.history.load_seconds
+
+
+def _count_step_seconds(run):
+    return MAX_STEP_SECONDS + 2 * run.history.load_seconds
 
 
 def _count_load(sample):

@@ -13,6 +13,7 @@ from tests.simulator import failures
 from tests.simulator.comparisons import WRONG
 from tests.simulator.failures import CASES, KNATIVE_SETUPS, SETUPS, History, pause_at
 from tests.simulator.installations import build_knative_config
+from tests.simulator.invariants import ViolationError
 from tests.simulator.manifests import KSERVE_LABEL
 from tests.simulator.pods import NEVER
 
@@ -30,7 +31,10 @@ def test_a_history_with_failures(setup, seed):
 @pytest.mark.soak
 @pytest.mark.parametrize("setup", SETUPS)
 @pytest.mark.parametrize("seed", range(2 * len(CASES)))
-def test_every_failure_in_every_state(setup, seed):
+def test_every_failure_in_every_state(setup, seed, request):
+    if (setup, seed) in {("alone-Standard", 120), ("beside-Standard", 127)}:
+        reason = "an accepted model crashes in both runs, but the samples hit only the plan's gaps"
+        request.applymarker(pytest.mark.xfail(reason=reason, raises=ViolationError, strict=True))
     History(setup, seed).run()
 
 

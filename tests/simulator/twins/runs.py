@@ -83,7 +83,7 @@ class Run:
 
     @property
     def is_uninstalled(self):
-        return bool(self.log) and self.log[-1].kind == "uninstall"
+        return any(event.kind == "uninstall" for event in self.log)
 
     def play(self, events):
         for event in events:

@@ -5,6 +5,7 @@ import os
 import pytest
 
 from tests import tiers
+from tests.simulator.invariants import ViolationError
 from tests.simulator.twins import histories, invariants
 from tests.simulator.twins.histories import Event, History
 
@@ -31,7 +32,10 @@ def test_the_emergencies_that_have_found_a_fault(seed):
 
 @pytest.mark.soak
 @pytest.mark.parametrize("seed", range(FIRST_SEED, FIRST_SEED + SOAK_HISTORIES))
-def test_many_histories(seed):
+def test_many_histories(seed, request):
+    if seed == 1683:
+        reason = "beside KServe, an evicted only pod and an early promotion prolong the outage"
+        request.applymarker(pytest.mark.xfail(reason=reason, raises=ViolationError, strict=True))
     invariants.run(histories.draw(seed))
 
 

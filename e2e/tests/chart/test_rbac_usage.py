@@ -126,6 +126,7 @@ def audited(
 @pytest.fixture(scope="module")
 def controller(audited: tuple[Bed, Path]) -> Controller:
     flags = (f"--write={','.join(WRITE)}", f"--providers={','.join(PROVIDERS)}")
+    flags += ("--mass-change-min-services=5",)  # the test changes the provider without approval
     return controllers.start_controller(
         audited[0], "--config-namespace=kserve", "--settle-seconds=0", *flags, values=VALUES
     )

@@ -1,11 +1,12 @@
 """An upgrade from the latest release, and a rollback, fail no request and restart no model.
 
-A rollout in progress keeps its step, its weight and the start of its pause.
+A rollout in progress keeps its step, its weight and, in the upgrade, the start of its pause.
 """
 
 import contextlib
 import json
 from concurrent.futures import ThreadPoolExecutor
+from functools import partial
 
 from e2e import terminal
 from e2e.addons import chart, manifests
@@ -101,7 +102,9 @@ def test_the_documented_upgrade(bed, pods, layer, released):
         assert list_replica_sets(bed) == before
         for service, position in zip(planned, positions, strict=True):
             wait_for_reconcile(bed, service)
-            assert read_position(bed, service) == position
+            # That release restarts a pause when it writes its own routes again.
+            pausing = partial(read_position, bed, service)
+            assert poll.until("the pause", pausing, seconds=120, interval=1)[:2] == position[:2]
         # Check before the namespaces terminate, when the API server refuses their Events with 403.
         chart.check_controllers(bed)
     for service in planned:

@@ -144,9 +144,11 @@ class BesideHistory(KServeHistory):
 
     def _build(self, state: State) -> list[Object]:
         """Allow every edit, so that those which the webhook refuses are measured too."""
-        objects, (old, *_) = self._service.build(state), self._service.build(self._state)
-        edit = edit_consent.identify_edit(objects[0], old)
-        objects[0]["metadata"]["annotations"][ALLOW_EDIT] = edit
+        objects = self._service.build(state)
+        target = ("isvc", NAME, "-n", self._namespace, "--ignore-not-found", "-o=json")
+        if stored := self._bed.kubectl("get", *target):  # a consent depends on the previous one
+            edit = edit_consent.identify_edit(objects[0], json.loads(stored))
+            objects[0]["metadata"]["annotations"][ALLOW_EDIT] = edit
         return objects
 
     def _apply(self, state: State) -> None:

@@ -70,6 +70,8 @@ def is_correct(response: Response, url: Url, has_key: bool, states: Sequence[Sta
     admitting = [state for state in serving if has_key or not url.needs_key(state)]
     if response.pod:
         is_wanted = any(state.get_limit(response.version) for state in states)
+        if url.tag == "latest":  # a tag reaches its revision at any share
+            is_wanted |= any(response.version == f"v{state.latest}" for state in states)
         return bool(admitting) and response.status == 200 and is_wanted
     if url.tag and TAG_REFUSAL in response.text:  # the history's transformer drops the header
         return any(state.has_transformer or state.is_deleted for state in states)

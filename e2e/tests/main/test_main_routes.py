@@ -74,7 +74,8 @@ def fetch_in_cluster(bed, pods):
 def test_a_virtual_service_leads_to_the_local_gateway(bed, shell, fetch_in_cluster):
     deploy(shell, build_service("iris", "Knative"))
 
-    routes = client.get(bed, "virtualservice", "iris")["spec"]["http"]
+    rules = client.get(bed, "virtualservice", "iris")["spec"]["http"]
+    routes = [rule for rule in rules if "directResponse" not in rule]  # it refuses a tag
     destinations = {item["destination"]["host"] for route in routes for item in route["route"]}
     assert destinations == {gateway_config.LOCAL_SERVICE}
     assert client.get(bed, "isvc", "iris")["status"]["url"] == f"http://{get_host('iris')}"

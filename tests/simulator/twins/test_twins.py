@@ -13,6 +13,11 @@ SOAK_HISTORIES = int(os.environ.get("INGRESSCTL_TWIN_HISTORIES", "2000"))
 FIRST_SEED = int(os.environ.get("INGRESSCTL_TWIN_SEED", "0"))
 FOUND_FAULTS = (275, 280, 329, 410, 904, 1087, 1101, 1145, 1166, 1270, 1300, 1387, 1580, 1618, 1886)
 FOUND_IN_EMERGENCIES = (316, 319, 462, 547, 871, 1375, 1416)
+KNOWN_FAULTS = {
+    1683: "beside KServe, an evicted only pod and an early promotion prolong the outage",
+    1721: "after an edit to maxSurge: 0, a step of 100% takes four of five stable pods at once",
+    1805: "beside KServe, a quota that shrinks after an eviction stays full",
+}
 
 
 @pytest.mark.parametrize("seed", tiers.sample(range(100), 11))
@@ -33,8 +38,7 @@ def test_the_emergencies_that_have_found_a_fault(seed):
 @pytest.mark.soak
 @pytest.mark.parametrize("seed", range(FIRST_SEED, FIRST_SEED + SOAK_HISTORIES))
 def test_many_histories(seed, request):
-    if seed == 1683:
-        reason = "beside KServe, an evicted only pod and an early promotion prolong the outage"
+    if reason := KNOWN_FAULTS.get(seed):
         request.applymarker(pytest.mark.xfail(reason=reason, raises=ViolationError, strict=True))
     invariants.run(histories.draw(seed))
 

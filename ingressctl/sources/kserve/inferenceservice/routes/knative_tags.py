@@ -116,12 +116,13 @@ def _list_hosts(context: RoutingContext) -> dict[str, str]:
     named = (tag for tag in _list_tags(_get_status("predictor", context)) if tag not in hidden)
     hosts = _render_hosts(named, "predictor", context)
     public = dict(component_hosts.iter_knative_hosts("predictor", context))
-    is_private = Target("predictor") in private_hosts.list_private_targets(service.raw, reader)
+    private = private_hosts.list_private_targets(service.raw, reader)
+    if "" not in public or Target("predictor") in private:
+        return hosts
+    render = partial(component_hosts.render_knative_host, service, "predictor", reader)
     for tag in hosts:
-        if "" in public and not is_private:
-            with suppress(naming.InvalidNameError):  # a predicted status has no URLs of tags
-                render = partial(component_hosts.render_knative_host, service, "predictor", reader)
-                hosts[tag] = public.get(tag) or render(tag)
+        with suppress(naming.InvalidNameError):  # a predicted status has no URLs of tags
+            hosts[tag] = public.get(tag) or render(tag)
     return hosts
 
 

@@ -23,12 +23,12 @@ else:
 
 _MAX_ALIASES = 8
 _VARIANT_AFFIXES = re.compile(r"^(latest|prev)-|-\d{5}(-private)?$")
-"""What the Service of a tag or a revision adds to the name of a component."""
+"""The prefix or suffix that a tag's or a revision's Service adds to a component's name."""
 _BY_LABEL = {**route_labels.BY_KIND, KNATIVE_SERVICE: keys.SERVICE}
 
 
 class Call(NamedTuple):
-    """What a step names: an InferenceService, an InferenceGraph, or the Service in its URL."""
+    """A step's target: an InferenceService, an InferenceGraph, or the Service in its URL."""
 
     kind: str
     namespace: str

@@ -1,4 +1,4 @@
-"""What a graph's status remembers about its restricted steps."""
+"""Record a graph's private or protected steps in its status."""
 
 from __future__ import annotations
 

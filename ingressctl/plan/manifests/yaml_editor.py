@@ -263,7 +263,7 @@ def _match_items(old: list[Any], new: list[Any]) -> tuple[_Kept, _Added]:
     if old == new:
         return {index: (item, item) for index, item in enumerate(old)}, []
     before, after = _identify_items(old), _identify_items(new)
-    # Items of one identity, such as those that have none, are told apart by their content.
+    # If items have the same identifying key, or none, match them by their content.
     if len(set(before)) < len(before) or len(set(after)) < len(after):
         matcher = LineMatcher([*map(repr, old)], [*map(repr, new)])
     else:

@@ -12,7 +12,7 @@ from e2e.bed import bed as beds
 from e2e.bed import poll, sidecars
 from e2e.raw_services import apply, available, get
 from ingressctl.proxy.local.echo_servers import EchoIdentity, EchoServers
-from ingressctl.sources.kserve.inferenceservice.in_cluster import ANNOTATION
+from ingressctl.sources.kserve.inferenceservice.alias.in_cluster import ANNOTATION
 from tests.apiserver.builders import config, get_condition_status, service
 
 PARTS = (beds.CRDS, beds.ISTIOD)

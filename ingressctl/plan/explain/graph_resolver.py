@@ -29,7 +29,8 @@ from ingressctl.plan.routing import cluster_dns, component_calls
 from ingressctl.plan.routing.component_calls import Call
 from ingressctl.sources.kserve.common import configuration
 from ingressctl.sources.kserve.inferencegraph import router_pod, view
-from ingressctl.sources.kserve.inferenceservice import graph_tags, in_cluster, tags
+from ingressctl.sources.kserve.inferenceservice import graph_tags, tags
+from ingressctl.sources.kserve.inferenceservice.alias import in_cluster
 
 if TYPE_CHECKING:
     from ingressctl.sources.kserve.inferencegraph import targets

@@ -22,7 +22,8 @@ from ingressctl.core.table import Request
 from ingressctl.plan.routing import cluster_dns
 from ingressctl.plan.routing.gateway_topology import MESH, GatewayTopology
 from ingressctl.sources.kserve.common import servers
-from ingressctl.sources.kserve.inferenceservice import in_cluster, tag_forwarding, tags
+from ingressctl.sources.kserve.inferenceservice import tag_forwarding, tags
+from ingressctl.sources.kserve.inferenceservice.alias import in_cluster
 from ingressctl.sources.kserve.inferenceservice.workloads import callers
 
 _CALLER_NAME = re.compile(r"(.+)-(transformer|explainer)(?:-default)?(?:-\d+)?")

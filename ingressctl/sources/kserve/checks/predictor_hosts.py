@@ -18,7 +18,7 @@ from ingressctl.core.results.outcome import Finding
 from ingressctl.core.routing import mesh_proxies
 from ingressctl.finding_codes import codes
 from ingressctl.sources.kserve.checks.context import KServeContext
-from ingressctl.sources.kserve.inferenceservice import alias_policies
+from ingressctl.sources.kserve.inferenceservice.alias import alias_policies
 
 _ARGUMENT = re.compile(r"--predictor_host[= ]+(?:https?://)?([\w.-]+)(?::(\d+))?(?![^\s/])")
 _COMPONENT_NAME = re.compile(r"(.+)-predictor(?:-default)?")

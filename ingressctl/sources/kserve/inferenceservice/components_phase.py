@@ -13,7 +13,7 @@ from ingressctl.api.refs import Ref
 from ingressctl.api.switches import Switch
 from ingressctl.core import naming
 from ingressctl.sources.kserve.common import deployment_modes
-from ingressctl.sources.kserve.inferenceservice import alias_waits
+from ingressctl.sources.kserve.inferenceservice.alias import alias_waits
 from ingressctl.sources.kserve.inferenceservice.errors import (
     ComponentError,
 )

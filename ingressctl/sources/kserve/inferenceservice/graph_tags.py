@@ -26,7 +26,8 @@ from ingressctl.sources.kserve.common import (
     gateways,
     private_hosts,
 )
-from ingressctl.sources.kserve.inferenceservice import in_cluster, tag_forwarding, tags
+from ingressctl.sources.kserve.inferenceservice import tag_forwarding, tags
+from ingressctl.sources.kserve.inferenceservice.alias import in_cluster
 from ingressctl.sources.kserve.inferenceservice.routes import tag_headers
 from ingressctl.sources.kserve.inferenceservice.workloads import callers, split_bypass
 

@@ -23,9 +23,9 @@ from ingressctl.core.status.conditions import Conditions, Status
 from ingressctl.core.values import Value
 from ingressctl.sources.kserve.common import gateway_choice, gateways
 from ingressctl.sources.kserve.common.configuration import KServeConfig
-from ingressctl.sources.kserve.common.local_gateway import LocalGateway, Obstacle
 from ingressctl.sources.kserve.inferenceservice import readiness
-from ingressctl.sources.kserve.inferenceservice.alias_waits import NO_WAIT, AliasWait
+from ingressctl.sources.kserve.inferenceservice.alias.alias_waits import NO_WAIT, AliasWait
+from ingressctl.sources.kserve.inferenceservice.alias.local_gateway import LocalGateway, Obstacle
 from ingressctl.sources.kserve.inferenceservice.tags import Tags
 from ingressctl.sources.kserve.inferenceservice.variant_options import VariantOptions
 

@@ -16,9 +16,10 @@ from ingressctl.api.refs import Raw, Ref, is_terminating, ref_of
 from ingressctl.core.kinds import DEPLOYMENT, KNATIVE_REVISION, KNATIVE_SERVICE, POD
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.status import workload_progress
-from ingressctl.sources.kserve.common import local_gateway, models
-from ingressctl.sources.kserve.common.local_gateway import LocalGateway, Obstacle
-from ingressctl.sources.kserve.inferenceservice import in_cluster, tags
+from ingressctl.sources.kserve.common import models
+from ingressctl.sources.kserve.inferenceservice import tags
+from ingressctl.sources.kserve.inferenceservice.alias import in_cluster, local_gateway
+from ingressctl.sources.kserve.inferenceservice.alias.local_gateway import LocalGateway, Obstacle
 from ingressctl.sources.kserve.inferenceservice.workloads import caller_edits, callers, split_bypass
 from ingressctl.sources.kserve.pods import pod_health
 from ingressctl.sources.kserve.pods.names import HEADERS_VARIABLE

@@ -24,7 +24,7 @@ from ingressctl.sources.kserve.common import (
     deployment_modes,
     visibility,
 )
-from ingressctl.sources.kserve.inferenceservice import in_cluster
+from ingressctl.sources.kserve.inferenceservice.alias import in_cluster
 from ingressctl.sources.kserve.inferenceservice.routes import variant_validation
 from ingressctl.sources.kserve.rollouts import target as rollout_target
 

@@ -10,7 +10,7 @@ from collections.abc import Mapping
 from ingressctl.api.kserve.inferenceservices import Component, InferenceService
 from ingressctl.api.refs import Raw
 from ingressctl.api.switches import Switch
-from ingressctl.sources.kserve.inferenceservice import in_cluster
+from ingressctl.sources.kserve.inferenceservice.alias import in_cluster
 from ingressctl.sources.kserve.inferenceservice.podspec import art_explainer, pods
 from ingressctl.sources.kserve.inferenceservice.podspec.pods import ISVC_NAME, MAIN, ComponentPod
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope

@@ -10,12 +10,9 @@ from ingressctl.core.model import ANY, MESH, ROUTED, GatewayRef, Host, HostGroup
 from ingressctl.core.provider import Readiness
 from ingressctl.core.values import Value
 from ingressctl.sources.kserve.common import domain_templates
-from ingressctl.sources.kserve.common.local_gateway import LocalGateway, Obstacle
-from ingressctl.sources.kserve.inferenceservice import (
-    in_cluster,
-    readiness,
-    service_ports,
-)
+from ingressctl.sources.kserve.inferenceservice import readiness, service_ports
+from ingressctl.sources.kserve.inferenceservice.alias import in_cluster
+from ingressctl.sources.kserve.inferenceservice.alias.local_gateway import LocalGateway, Obstacle
 from ingressctl.sources.kserve.inferenceservice.reconcile_state import RoutingContext
 from ingressctl.sources.kserve.inferenceservice.routes import (
     canary_weights,

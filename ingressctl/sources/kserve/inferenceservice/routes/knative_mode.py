@@ -22,8 +22,9 @@ from ingressctl.core.status import stored_routes
 from ingressctl.core.status.conditions import Status, get_status
 from ingressctl.core.values import Value
 from ingressctl.sources.kserve.common import claim_priority, domain_templates, visibility
-from ingressctl.sources.kserve.common.local_gateway import Obstacle
-from ingressctl.sources.kserve.inferenceservice import in_cluster, readiness
+from ingressctl.sources.kserve.inferenceservice import readiness
+from ingressctl.sources.kserve.inferenceservice.alias import in_cluster
+from ingressctl.sources.kserve.inferenceservice.alias.local_gateway import Obstacle
 from ingressctl.sources.kserve.inferenceservice.reconcile_state import RoutingContext
 from ingressctl.sources.kserve.inferenceservice.routes import (
     component_hosts,

@@ -45,8 +45,8 @@ from ingressctl.sources.kserve.common import (
     provider_moves,
     public_access,
 )
-from ingressctl.sources.kserve.common.local_gateway import LocalGateway
-from ingressctl.sources.kserve.inferenceservice import in_cluster
+from ingressctl.sources.kserve.inferenceservice.alias import in_cluster
+from ingressctl.sources.kserve.inferenceservice.alias.local_gateway import LocalGateway
 from ingressctl.sources.kserve.inferenceservice.reconcile_state import RoutingContext
 from ingressctl.sources.kserve.inferenceservice.routes import (
     component_hosts,

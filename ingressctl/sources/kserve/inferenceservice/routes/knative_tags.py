@@ -27,7 +27,7 @@ from ingressctl.core.routing import knative_hosts
 from ingressctl.core.status import conditions, stored_routes
 from ingressctl.core.status.host_record import Target
 from ingressctl.sources.kserve.common import private_hosts
-from ingressctl.sources.kserve.common.local_gateway import LocalGateway
+from ingressctl.sources.kserve.inferenceservice.alias.local_gateway import LocalGateway
 from ingressctl.sources.kserve.inferenceservice.reconcile_state import RoutingContext
 from ingressctl.sources.kserve.inferenceservice.routes import (
     component_hosts,

@@ -12,7 +12,8 @@ from ingressctl.core.provider import Readiness
 from ingressctl.core.results.outcome import KEEP_ALL, Finding, ReconcileFailure
 from ingressctl.finding_codes import codes
 from ingressctl.sources.kserve.common import domain_templates
-from ingressctl.sources.kserve.inferenceservice import in_cluster, readiness, service_ports
+from ingressctl.sources.kserve.inferenceservice import readiness, service_ports
+from ingressctl.sources.kserve.inferenceservice.alias import in_cluster
 from ingressctl.sources.kserve.inferenceservice.reconcile_state import RoutingContext, RoutingResult
 from ingressctl.sources.kserve.inferenceservice.routes import standard_routes
 from ingressctl.sources.kserve.inferenceservice.routes.standard_mode import Selection

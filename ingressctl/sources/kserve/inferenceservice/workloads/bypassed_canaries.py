@@ -10,7 +10,7 @@ from ingressctl.api.kserve.releases import Feature
 from ingressctl.api.switches import Switch
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.status.conditions import CALLERS_MOVING, CANARY_BYPASSED
-from ingressctl.sources.kserve.inferenceservice import in_cluster
+from ingressctl.sources.kserve.inferenceservice.alias import in_cluster
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
 from ingressctl.sources.kserve.inferenceservice.workloads import split_bypass
 

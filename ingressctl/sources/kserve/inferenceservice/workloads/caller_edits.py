@@ -13,7 +13,7 @@ from ingressctl.api.kserve.inferenceservices import InferenceService
 from ingressctl.api.refs import Raw
 from ingressctl.core.snapshot import Reader
 from ingressctl.sources.kserve.common import domain_templates, service_urls
-from ingressctl.sources.kserve.inferenceservice import in_cluster
+from ingressctl.sources.kserve.inferenceservice.alias import in_cluster
 from ingressctl.sources.kserve.inferenceservice.workloads.callers import Caller
 
 _FLAG = "--predictor_host"

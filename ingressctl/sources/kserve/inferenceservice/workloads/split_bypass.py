@@ -28,8 +28,9 @@ from ingressctl.sources.kserve.common import (
     provider_moves,
     visibility,
 )
-from ingressctl.sources.kserve.inferenceservice import in_cluster, service_ports
-from ingressctl.sources.kserve.inferenceservice.in_cluster import Split
+from ingressctl.sources.kserve.inferenceservice import service_ports
+from ingressctl.sources.kserve.inferenceservice.alias import in_cluster
+from ingressctl.sources.kserve.inferenceservice.alias.in_cluster import Split
 from ingressctl.sources.kserve.inferenceservice.workloads import (
     caller_edits,
     callers,

@@ -31,7 +31,7 @@ from ingressctl.core.route_format import parse_service
 from ingressctl.core.routing import removed_tags
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.status import conditions, stored_routes, workload_progress
-from ingressctl.sources.kserve.inferenceservice import in_cluster
+from ingressctl.sources.kserve.inferenceservice.alias import in_cluster
 from ingressctl.sources.kserve.inferenceservice.podspec import pods
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
 from ingressctl.sources.kserve.inferenceservice.workload import COMPONENT_LABEL

@@ -4,7 +4,7 @@ import pytest
 
 from ingressctl.api.formats.merge_patch import apply_merge_patch
 from ingressctl.api.records import replace
-from ingressctl.sources.kserve.inferenceservice import in_cluster
+from ingressctl.sources.kserve.inferenceservice.alias import in_cluster
 from ingressctl.sources.kserve.inferenceservice.views import DISABLE_AUTO_UPDATE
 from ingressctl.sources.kserve.rollouts import obstacles, scopes
 from tests.unit.sources.kserve.inferenceservice import builders

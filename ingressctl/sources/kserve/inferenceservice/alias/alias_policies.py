@@ -23,8 +23,8 @@ from ingressctl.core.kinds import (
 from ingressctl.core.routing import mesh_proxies, network_policies
 from ingressctl.core.routing.network_policies import Pods, Port, Verdict
 from ingressctl.core.snapshot import Reader
-from ingressctl.sources.kserve.common import local_gateway
-from ingressctl.sources.kserve.common.local_gateway import LocalGateway
+from ingressctl.sources.kserve.inferenceservice.alias import local_gateway
+from ingressctl.sources.kserve.inferenceservice.alias.local_gateway import LocalGateway
 from ingressctl.sources.kserve.pods.names import SERVICE_LABEL
 
 _KINDS = (NETWORK_POLICY, AUTHORIZATION_POLICY, PEER_AUTHENTICATION)

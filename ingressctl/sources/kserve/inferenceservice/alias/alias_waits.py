@@ -20,8 +20,8 @@ from ingressctl.core.snapshot import Reader
 from ingressctl.core.status import stored_routes
 from ingressctl.core.values import Value
 from ingressctl.sources.kserve.common import domain_templates
-from ingressctl.sources.kserve.common.local_gateway import LocalGateway
-from ingressctl.sources.kserve.inferenceservice import in_cluster
+from ingressctl.sources.kserve.inferenceservice.alias import in_cluster
+from ingressctl.sources.kserve.inferenceservice.alias.local_gateway import LocalGateway
 
 
 class AliasWait(Value, frozen=True):

@@ -9,7 +9,7 @@ from ingressctl.api.kserve.configmaps import KSERVE_DEFAULTS
 from ingressctl.api.refs import Ref, ref_of
 from ingressctl.core.namespace_selectors import NAME_LABEL
 from ingressctl.plan.preview import redaction
-from ingressctl.sources.kserve.inferenceservice.in_cluster import ANNOTATION
+from ingressctl.sources.kserve.inferenceservice.alias.in_cluster import ANNOTATION
 from tests.unit.plan.simulate.simulation import MODEL, canaries
 from tests.unit.sources.kserve.inferencegraph.builders import config, graph, parse_graph_argument
 from tests.unit.sources.kserve.inferenceservice.in_cluster_simulation import (

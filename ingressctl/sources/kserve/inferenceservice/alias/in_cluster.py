@@ -31,14 +31,9 @@ from ingressctl.core.route_format import has_service_reference
 from ingressctl.core.routing import mesh_proxies
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.values import Value
-from ingressctl.sources.kserve.common import (
-    configuration,
-    deployment_modes,
-    domain_templates,
-    local_gateway,
-)
-from ingressctl.sources.kserve.common.local_gateway import LocalGateway, Obstacle
-from ingressctl.sources.kserve.inferenceservice import alias_policies
+from ingressctl.sources.kserve.common import configuration, deployment_modes, domain_templates
+from ingressctl.sources.kserve.inferenceservice.alias import alias_policies, local_gateway
+from ingressctl.sources.kserve.inferenceservice.alias.local_gateway import LocalGateway, Obstacle
 
 ANNOTATION = keys.SPLIT_IN_CLUSTER
 ANNOTATION_PATH = f"metadata.annotations[{ANNOTATION}]"

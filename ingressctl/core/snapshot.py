@@ -11,7 +11,9 @@ from collections.abc import Callable, Container, Iterable, Iterator, Mapping, Se
 from functools import lru_cache
 from typing import TYPE_CHECKING, Any, NamedTuple, TypeVar
 
+from ingressctl.api.calls import DECLARING_KINDS, Call, CallIndex
 from ingressctl.api.formats.budget import Budget
+from ingressctl.api.kinds import INFERENCE_SERVICE
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Kind as Kind  # noqa: PLC0414 - re-exported for users of Snapshot
 from ingressctl.api.refs import Owner, Raw, Ref, controller_of, labels_of, ref_of, without_status
@@ -148,6 +150,16 @@ class Snapshot:
         found = [self._objects[ref] for ref in self.index.list_owned(owner.ref) if ref not in but]
         return tuple(filter(owner.controls, found))
 
+    def list_calls_to(self, target: Ref) -> tuple[Call, ...]:
+        """Return the calls that manifests make to a Service, an InferenceService or a graph."""
+        if "calls" not in self.memo:
+            self.memo["calls"] = self._index_calls()
+        index: CallIndex = self.memo["calls"]
+        return index.find(target)
+
+    def _index_calls(self) -> CallIndex:
+        return CallIndex(obj for kind in DECLARING_KINDS for obj in self.list(kind))
+
     @property
     def index(self) -> ObjectIndex:
         """The index by kind and controller, built on first use."""
@@ -224,7 +236,7 @@ class Lookup(Value, frozen=True, cache_hash=True):
 
     The form of `key` depends on `what`:
 
-    - get, manifest, exists, owned: a Ref
+    - get, manifest, exists, owned, callers: a Ref
     - list: (group, kind, namespace or None, labels)
     - holds: (group, kind, namespace or None)
     - config: (namespace, name, key)
@@ -332,6 +344,18 @@ class Reader:
         found = self.snapshot.owned(owner, but=but)
         self.lookups[Lookup("owned", owner.ref, bool(found))] = None
         return found
+
+    def list_calls_to(self, target: Ref) -> tuple[Call, ...]:
+        """Call `Snapshot.list_calls_to`, and depend only on edits that change those calls."""
+        found = self.snapshot.list_calls_to(target)
+        if self._front is not _NO_OVERLAY:
+            kept = (call for call in found if self._front.get(call.ref) is None)
+            found = (*kept, *self._front.list_calls_to(target))
+        self.lookups[Lookup("callers", target, bool(found))] = None
+        for kind in DECLARING_KINDS:  # so that nothing is pruned while their lists are incomplete
+            if kind != INFERENCE_SERVICE and kind not in self.settings.absent:
+                self.has_any(kind, target.namespace)
+        return tuple(call for call in found if self.exists(call.ref))
 
     def derived(self, key: Any, make: Callable[[Reader], T]) -> T:
         """Return the result of `make`, cached per snapshot under the unique `key`.

@@ -9,11 +9,11 @@ from dataclasses import dataclass
 from itertools import count, pairwise
 from urllib.parse import urlsplit
 
+from ingressctl.api import containers
 from ingressctl.api.formats.timestamps import format_timestamp
 from ingressctl.api.knative import keys
 from ingressctl.api.refs import Ref, controller_ref, is_alias, labels_of, owner_of, ref_of
 from ingressctl.core.kinds import DEPLOYMENT, HPA, SERVICE
-from ingressctl.sources.kserve.inferenceservice.workloads import callers
 from tests.kingress.builders import NAMESPACE, build
 from tests.simulator import pod_objects
 from tests.simulator.installations import ACTIVATOR_ADDRESS
@@ -201,7 +201,7 @@ class Pods:
         env = {item["name"]: item.get("value") for item in container.get("env") or ()}
         port = (container.get("ports") or [{"containerPort": DEFAULT_PORT}])[0]
         flags = dict(pairwise(container.get("args") or ()))
-        calls = list(filter(None, [callers.read_predictor_host(container)]))
+        calls = list(filter(None, [containers.read_predictor_host(container).partition(":")[0]]))
         if "--graph-file" in flags:
             calls = self._read_graph(ref_of(deployment).namespace, pod)
         elif "--graph-json" in flags:

@@ -9,6 +9,8 @@ from ingressctl.api import dns
 
 APP_PREFIX = "isvc."
 """Precedes a Deployment's name in its `app` label."""
+ALIAS_SUFFIX = "-incluster"
+"""Follows a service's name in that of its in-cluster alias."""
 
 _CLASS_ANNOTATION = "serving.kserve.io/autoscalerClass"
 

@@ -29,7 +29,8 @@ SOURCE_URI_ANNOTATION = "internal.serving.kserve.io/storage-initializer-sourceur
 """The URI of the model that a pod loads."""
 LEGACY_SUFFIX = "-default"
 """The end of the workloads' names under the first releases of KServe."""
-PREVIOUS_TAG = "prev"
+LATEST_TAG, PREVIOUS_TAG = "latest", "prev"
+KNATIVE_TAGS = (LATEST_TAG, PREVIOUS_TAG)
 TAG_ANNOTATION = "serving.kserve.io/enable-tag-routing"
 DEFAULT_TAG_HEADER = "Knative-Serving-Tag"
 GATEWAYS_ANNOTATION = "serving.kserve.io/ingress-gateways"

@@ -34,13 +34,15 @@ Selectors = dict[Labels, set[Labels]]
 class ObjectChange(Value, frozen=True):
     """An object before and after a change. None means that it does not exist.
 
-    `flipped` lists the scopes that gained their first object or lost their last.
+    `flipped` lists the scopes that gained their first object or lost their last. `called` has the
+    targets of the calls that the change adds, edits or removes.
     """
 
     ref: Ref
     old: SerializedObject | None
     new: SerializedObject | None
     flipped: tuple[KindScope, ...] = ()
+    called: frozenset[Ref] = frozenset()
 
 
 class DependencyTracker:
@@ -101,6 +103,8 @@ class DependencyTracker:
             yield "exists", ref
         for scope in change.flipped:
             yield "holds", scope
+        for target in change.called:
+            yield "callers", target
         for state in (change.old, change.new):
             if state is not None and state.controller is not None:
                 yield "owned", state.controller

@@ -10,6 +10,7 @@ import bisect
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Any, NamedTuple
 
+from ingressctl.api.calls import DECLARING_KINDS, Call, CallIndex
 from ingressctl.api.refs import Kind, Raw, Ref, labels_of
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import (
@@ -132,6 +133,7 @@ class ObjectStore(Snapshot):
     """The last known state of a cluster's objects, with dependencies and host claims."""
 
     __slots__ = (
+        "_calls",
         "_claimants",
         "_claiming",
         "_held",
@@ -148,6 +150,7 @@ class ObjectStore(Snapshot):
         self._stored = LazyObjectMap()
         self._live = MutableIndex()
         self._labels = LabelIndex()
+        self._calls: CallIndex | None = None
         super().__init__(self._stored, self._live)
         self.dependencies = DependencyTracker()
         self.derivations = _TrackedDerivations(self.dependencies)
@@ -164,6 +167,10 @@ class ObjectStore(Snapshot):
 
     def preload(self, new: SerializedObject) -> None:
         """Store an object without computing the affected dependents."""
+        self._store(new)
+        self._update_calls(new.ref)
+
+    def _store(self, new: SerializedObject) -> None:
         old = self.get_serialized(new.ref)
         self._live.put(old, new)
         self._stored.put(new)
@@ -183,6 +190,17 @@ class ObjectStore(Snapshot):
             self._labels.add_label(kind, label, stored)
         found = (self._stored[ref] for ref in self._labels.find(kind, namespace, label, value))
         return tuple(obj for obj in found if labels.items() <= labels_of(obj).items())
+
+    def list_calls_to(self, target: Ref) -> tuple[Call, ...]:
+        """Return the calls of a target, from an index that is kept current after its first use."""
+        self._calls = self._calls or self._index_calls()
+        return self._calls.find(target)
+
+    def _update_calls(self, ref: Ref) -> frozenset[Ref]:
+        """Index the calls of a changed object, and return the targets of those that differ."""
+        if self._calls is None or ref.group_kind not in DECLARING_KINDS:
+            return frozenset()
+        return frozenset(self._calls.put(ref, self.get(ref)))
 
     def release_caches(self) -> None:
         """Free the values that were decoded or memoized for the last reconcile only."""
@@ -266,13 +284,13 @@ class ObjectStore(Snapshot):
         flipped: tuple[KindScope, ...] = ()
         if new is not None:
             flipped = self._find_empty_scopes(ref) if old is None else ()
-            self.preload(new)
+            self._store(new)
         elif old is not None:
             self._stored.drop(ref)
             self._live.remove(old)
             self._labels.remove(old)
             flipped = self._find_empty_scopes(ref)
-        return ObjectChange(ref, old, new, flipped)
+        return ObjectChange(ref, old, new, flipped, self._update_calls(ref))
 
     def _find_empty_scopes(self, ref: Ref) -> tuple[KindScope, ...]:
         """Return the scopes (namespace, cluster) that have no object of this kind."""

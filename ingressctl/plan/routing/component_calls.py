@@ -6,28 +6,24 @@ the client's headers, unless a transformer declares that it forwards the tag hea
 
 from __future__ import annotations
 
-import re
 from contextlib import suppress
 
-from ingressctl.api.formats.mappings import get_list, get_mapping, get_text
+from ingressctl.api import calls
+from ingressctl.api.formats.mappings import get_text
 from ingressctl.api.kserve import inferenceservices
 from ingressctl.api.kserve.configmaps import ConfigError
-from ingressctl.api.kserve.inferenceservices import InferenceService
+from ingressctl.api.kserve.inferenceservices import OPTIONAL_COMPONENTS, InferenceService
 from ingressctl.api.records import Record, replace
 from ingressctl.api.refs import Ref
+from ingressctl.core import backends
 from ingressctl.core.kinds import KNATIVE_SERVICE
 from ingressctl.core.model import Service, Target
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.table import Request
 from ingressctl.plan.routing import cluster_dns
 from ingressctl.plan.routing.gateway_topology import MESH, GatewayTopology
-from ingressctl.sources.kserve.common import servers
 from ingressctl.sources.kserve.inferenceservice import tag_forwarding, tags
 from ingressctl.sources.kserve.inferenceservice.alias import in_cluster
-from ingressctl.sources.kserve.inferenceservice.workloads import callers
-
-_CALLER_NAME = re.compile(r"(.+)-(transformer|explainer)(?:-default)?(?:-\d+)?")
-"""The name of a component's Service, or of one of its revisions."""
 
 
 class Call(Record):
@@ -44,23 +40,18 @@ class Call(Record):
 
 def find(backend: Target, reader: Reader) -> Call | None:
     """Return the call that a final backend makes, or None if it answers by itself."""
-    if not isinstance(backend, Service) or not (parts := _CALLER_NAME.fullmatch(backend.name)):
-        return None
-    obj = reader.get(Ref(*inferenceservices.KIND, backend.namespace, parts[1]))
+    found = backends.identify(backend.ref, reader) if isinstance(backend, Service) else None
+    obj = reader.get(found.owner) if found and found.component in OPTIONAL_COMPONENTS else None
     service = inferenceservices.parse_lenient(obj) if obj else None
-    return find_for_component(service, parts[2], reader) if service else None
+    return find_for_component(service, found.component, reader) if found and service else None
 
 
 def find_for_component(service: InferenceService, component: str, reader: Reader) -> Call | None:
     """Return a component's call, or None if the service lacks it or ModelMesh has the model."""
-    caller = next(
-        (item for item in callers.list_components(service) if item.kind == component), None
-    )
-    if caller is None or get_text(service.status, "deploymentMode") == "ModelMesh":
+    call = next((item for item in calls.list_calls(service.raw) if item.kind == component), None)
+    if call is None or get_text(service.status, "deploymentMode") == "ModelMesh":
         return None
-    containers = get_list(get_mapping(service.raw, "spec", component), "containers")
-    written = servers.get_flag(get_mapping(containers[0]), "predictor_host") if containers else ""
-    host = written.strip("\"'").rpartition("://")[2].partition("/")[0].lower()
+    host = f"{call.host}:{call.port}" if call.port else call.host
     is_forwarding = component == "transformer" and tag_forwarding.is_declared(service)
     return Call(
         service.ref,

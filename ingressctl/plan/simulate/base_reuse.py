@@ -147,6 +147,8 @@ def _look_up(lookup: Lookup, snapshot: Snapshot) -> object:
             return snapshot.list(key[:2], key[2], dict(key[3]))
         case "owned":
             return snapshot.owned(owner_of(snapshot.get(Ref(*key)) or {}))
+        case "callers":
+            return snapshot.list_calls_to(Ref(*key))
         case "config":
             return snapshot.get(Ref("", "ConfigMap", key[0], key[1]))
     return snapshot.get(Ref(*key))

@@ -88,6 +88,7 @@ class ChangeSet:
         refs = frozenset(refs)
         versions = (obj for ref in refs for obj in (before.get(ref), after.get(ref)) if obj)
         changes = cls(refs, owners=frozenset(filter(None, map(controller_ref, versions))))
+        changes.inputs |= worklist.list_called(refs, before, after)
         changes.hosts = list_moved_hosts(refs | changes.owners, before, after, settings)
         return changes
 

@@ -10,6 +10,7 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Callable, Container, Hashable, Iterable, Mapping, Set
 
+from ingressctl.api import calls
 from ingressctl.api.refs import Kind, Raw, Ref, controller_ref, without_status
 from ingressctl.core.snapshot import Lookup, Snapshot
 from ingressctl.plan.manifests import ownership
@@ -24,7 +25,7 @@ def get_input(lookup: Lookup) -> Hashable:
     what, key = lookup.what, lookup.key
     if what in ("get", "manifest", "exists"):
         return key
-    if what == "owned":
+    if what in ("owned", "callers"):
         return what, key
     if what == "config":
         return Ref("", "ConfigMap", key[0], key[1])
@@ -39,6 +40,17 @@ def list_edited_manifests(refs: Iterable[Ref], before: Snapshot, after: Snapshot
         for ref, old, new in versions
         if old is None or new is None or without_status(old) != without_status(new)
     }
+
+
+def list_called(refs: Iterable[Ref], before: Snapshot, after: Snapshot) -> set[Hashable]:
+    """Return an input for the target of each call that the changed objects add, edit or remove."""
+    changed: set[calls.Call] = set()
+    for ref in (ref for ref in refs if ref.group_kind in calls.DECLARING_KINDS):
+        old, new = (
+            {*calls.list_calls(obj)} if obj else set() for obj in (before.get(ref), after.get(ref))
+        )
+        changed |= old ^ new
+    return {("callers", call.target) for call in changed}
 
 
 def _get_exact_input(lookup: Lookup) -> Hashable:

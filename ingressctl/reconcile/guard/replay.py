@@ -13,6 +13,7 @@ from collections.abc import Iterator, Mapping
 from datetime import datetime
 from urllib.parse import urlsplit
 
+from ingressctl.api.calls import Call
 from ingressctl.api.formats.mappings import get_text
 from ingressctl.api.formats.merge_patch import apply_merge_patch
 from ingressctl.api.kserve.configmaps import ConfigError
@@ -50,6 +51,7 @@ class Replay(Snapshot):
         super().__init__(objects, cache.index)
         self.is_live, self.probes = cache.is_live, cache.probes
         self.get_proxied = cache.get_proxied
+        self._cache = cache
         self._claims_by_host: dict[str, list[Claim]] | None = None
 
     def __bool__(self) -> bool:
@@ -116,6 +118,10 @@ class Replay(Snapshot):
                 found.update(source.hosts.list_gateways(obj, reader))
         self.forget_derived_values()
         return found
+
+    def list_calls_to(self, target: Ref) -> tuple[Call, ...]:
+        """Return the calls of a target from the cache's index. No configuration changes them."""
+        return self._cache.list_calls_to(target)
 
     def forget_derived_values(self) -> None:
         """Drop what readers have derived. The watch events that outdate it do not reach a view."""

@@ -10,6 +10,7 @@ from collections.abc import Iterator
 from itertools import combinations
 from typing import NamedTuple
 
+from ingressctl.api.containers import get_flag
 from ingressctl.api.formats.mappings import get_list, get_mapping, get_text, list_items
 from ingressctl.api.kserve import inferenceservices
 from ingressctl.api.kserve.inferenceservices import InferenceService
@@ -76,18 +77,18 @@ def _iter_pods(service: InferenceService, context: KServeContext) -> Iterator[_P
 
 def _get_http_port(container: Raw) -> str:
     """Return the port on which a container is known to serve HTTP, or ""."""
-    if written := servers.get_flag(container, *servers.HTTP_PORT_FLAGS):
+    if written := get_flag(container, *servers.HTTP_PORT_FLAGS):
         return written if written.isdigit() else ""
     for port in list_items(container, "ports"):
         if not is_grpc(port) and port.get("protocol", "TCP") == "TCP":
             return get_text(port, "containerPort")
     has_stock_runtime = "modelFormat" in container and "image" not in container
-    uses_sdk = bool(servers.get_flag(container, "model_name", "predictor_host"))
+    uses_sdk = bool(get_flag(container, "model_name", "predictor_host"))
     return str(CONTAINER_PORT) if has_stock_runtime or uses_sdk else ""
 
 
 def _list_ports(container: Raw) -> set[str]:
-    ports = (_get_http_port(container), servers.get_flag(container, *servers.GRPC_PORT_FLAGS))
+    ports = (_get_http_port(container), get_flag(container, *servers.GRPC_PORT_FLAGS))
     return {port for port in ports if port.isdigit()}
 
 
@@ -111,11 +112,9 @@ def _check_exposed_port(pod: _Pod) -> Iterator[Finding]:
     ports = pod.exposed_ports or [{"containerPort": CONTAINER_PORT}]
     declared = [get_text(port, "containerPort") for port in ports]
     flags = servers.GRPC_PORT_FLAGS if all(map(is_grpc, ports)) else servers.HTTP_PORT_FLAGS
-    listening = servers.get_flag(server, *flags)
+    listening = get_flag(server, *flags)
     # A server may speak both protocols on its HTTP port, or leave that port to a proxy in its pod.
-    is_served = any(
-        servers.get_flag(item, *servers.HTTP_PORT_FLAGS) in declared for item in pod.containers
-    )
+    is_served = any(get_flag(item, *servers.HTTP_PORT_FLAGS) in declared for item in pod.containers)
     if listening.isdigit() and listening not in declared and not is_served:
         protocol = "gRPC" if flags == servers.GRPC_PORT_FLAGS else "HTTP"
         yield pod.report(
@@ -127,13 +126,13 @@ def _check_exposed_port(pod: _Pod) -> Iterator[Finding]:
 def _check_collocated_call(pod: _Pod) -> Iterator[Finding]:
     transformer = pods.find_container(pod.containers, pods.COLLOCATED) or {}
     predictor = pods.find_container(pod.containers, pods.MAIN) or {}
-    host = _LOCAL_HOST.fullmatch(servers.get_flag(transformer, "predictor_host"))
+    host = _LOCAL_HOST.fullmatch(get_flag(transformer, "predictor_host"))
     if host is None:
         return
     called, right = host[1], _get_http_port(predictor)
     calls_grpc = "grpc" in _get_call_protocol(transformer)
     if calls_grpc:
-        right = servers.get_flag(predictor, *servers.GRPC_PORT_FLAGS)
+        right = get_flag(predictor, *servers.GRPC_PORT_FLAGS)
     if called in _list_ports(transformer):
         problem = "is the transformer's own port"
     elif right.isdigit() and called != right:
@@ -149,13 +148,13 @@ def _check_collocated_call(pod: _Pod) -> Iterator[Finding]:
 
 
 def _get_call_protocol(caller: Raw) -> str:
-    return servers.get_flag(caller, "predictor_protocol", "protocol")
+    return get_flag(caller, "predictor_protocol", "protocol")
 
 
 def _check_call(caller: _Pod, predictor: _Pod) -> Iterator[Finding]:
     """Compare a caller's protocol with that of the predictor's port 80, which it calls."""
     container = caller.containers[0]
-    if servers.get_flag(container, "predictor_host"):
+    if get_flag(container, "predictor_host"):
         return
     protocol = _get_call_protocol(container)
     grpc_ports = list(filter(is_grpc, predictor.exposed_ports))
@@ -191,7 +190,7 @@ def _check_call_version(caller: _Pod, served: list[str]) -> Iterator[Finding]:
     written = _get_call_protocol(container)
     protocol = written or "v1"
     rest = [version for version in served if version in _REST_PROTOCOLS]
-    if servers.get_flag(container, "predictor_host") or protocol not in _REST_PROTOCOLS:
+    if get_flag(container, "predictor_host") or protocol not in _REST_PROTOCOLS:
         return
     if rest and protocol not in rest:
         source = "it calls" if written else "by default, a transformer calls"

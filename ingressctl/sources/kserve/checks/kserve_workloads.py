@@ -12,6 +12,7 @@ from ingressctl.api.kserve.inferenceservices import (
     InferenceService,
 )
 from ingressctl.api.refs import Ref, kind_of, ref_of, uid_of
+from ingressctl.core import callers
 from ingressctl.core.deferred import DeferredModule
 from ingressctl.core.kinds import DEPLOYMENT, HTTP_ROUTE, KNATIVE_SERVICE
 from ingressctl.core.results.outcome import Finding
@@ -19,7 +20,6 @@ from ingressctl.core.source.cluster_local import has_knative_local_label
 from ingressctl.finding_codes import codes
 from ingressctl.sources.kserve.checks.context import KServeContext
 from ingressctl.sources.kserve.inferenceservice import views
-from ingressctl.sources.kserve.inferenceservice.workloads import callers
 
 if TYPE_CHECKING:
     from ingressctl.sources.kserve.inferencegraph import graph_json

@@ -48,10 +48,3 @@ def has_unknown_runtime(service: Raw, component: Raw, snapshot: Snapshot) -> boo
     if model is None or not name or name.startswith("kserve-"):
         return False
     return not inferenceservices.get_runtime_spec(service, model, snapshot.get)
-
-
-def get_flag(container: Raw, *names: str) -> str:
-    """Return the last value of ``--name=value`` or ``--name value``, also in a shell command."""
-    words = (*get_list(container, "command"), *get_list(container, "args"))
-    found = re.findall(rf"--(?:{'|'.join(names)})[= ]+(\S+)", " ".join(map(str, words)))
-    return str(found[-1]) if found else ""

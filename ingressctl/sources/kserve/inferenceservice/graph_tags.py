@@ -29,7 +29,7 @@ from ingressctl.sources.kserve.common import (
 from ingressctl.sources.kserve.inferenceservice import tag_forwarding, tags
 from ingressctl.sources.kserve.inferenceservice.alias import in_cluster
 from ingressctl.sources.kserve.inferenceservice.routes import tag_headers
-from ingressctl.sources.kserve.inferenceservice.workloads import callers, split_bypass
+from ingressctl.sources.kserve.inferenceservice.workloads import split_bypass
 
 _SUFFIXES = ("", "-incluster", "-predictor", "-transformer")
 
@@ -80,7 +80,11 @@ def shares_graph_with_canary(service: InferenceService, reader: Reader) -> bool:
     """Return whether a graph may send a service without a canary the tags of another step."""
     if _has_canary(service):
         return False
-    for graph in callers.list_graphs(service.namespace, reader):
+    for graph in (
+        reader.list(inferencegraphs.KIND, service.namespace)
+        if inferencegraphs.KIND not in reader.settings.absent
+        else ()
+    ):
         spec = inferencegraphs.parse_lenient(graph)
         steps = _iter_steps(spec, service.namespace, reader) if spec else ()
         called = {other.ref: other for _, other, _ in steps}

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 
+from ingressctl.api.containers import get_flag
 from ingressctl.api.formats.mappings import get_mapping, get_text, list_items
 from ingressctl.api.kserve import inferenceservices
 from ingressctl.api.refs import Raw
@@ -62,7 +63,7 @@ def _identify(
     if not _NAMED_BY_SPEC.search(identity):
         return None
     name = models.resolve_name(obj)
-    by_flag = servers.get_flag(server, "model_name", "served[-_]model[-_]name")
+    by_flag = get_flag(server, "model_name", "served[-_]model[-_]name")
     served = by_flag or models.get_name_from_env(server) or obj["metadata"]["name"]
     is_known = served == name and _LITERAL_NAME.fullmatch(name) and not models.is_multi_model(spec)
     return StockServer(name if is_known else "", has_v1)

@@ -9,10 +9,12 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from ingressctl.api import calls, containers
 from ingressctl.api.formats.mappings import get_mapping, get_text
 from ingressctl.api.kserve.inferenceservices import InferenceService
 from ingressctl.api.observed_generation import is_outdated
 from ingressctl.api.refs import Raw, Ref, is_terminating, ref_of
+from ingressctl.core import callers
 from ingressctl.core.kinds import DEPLOYMENT, KNATIVE_REVISION, KNATIVE_SERVICE, POD
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.status import workload_progress
@@ -20,7 +22,7 @@ from ingressctl.sources.kserve.common import models
 from ingressctl.sources.kserve.inferenceservice import tags
 from ingressctl.sources.kserve.inferenceservice.alias import in_cluster, local_gateway
 from ingressctl.sources.kserve.inferenceservice.alias.local_gateway import LocalGateway, Obstacle
-from ingressctl.sources.kserve.inferenceservice.workloads import caller_edits, callers, split_bypass
+from ingressctl.sources.kserve.inferenceservice.workloads import caller_edits, split_bypass
 from ingressctl.sources.kserve.pods import pod_health
 from ingressctl.sources.kserve.pods.names import HEADERS_VARIABLE
 
@@ -108,7 +110,9 @@ def _copies_header(pod: Raw, service: InferenceService) -> bool:
 
 
 def _calls_alias(pod: Raw, service: InferenceService, reader: Reader) -> bool:
-    host = callers.read_predictor_host(next(iter(pod.get("containers") or ()), {}))
+    host = containers.read_predictor_host(next(iter(pod.get("containers") or ()), {})).partition(
+        ":"
+    )[0]
     return bool(host) and any(
         host == item.name for item in in_cluster.list_alias_hosts(service, reader)
     )
@@ -125,7 +129,7 @@ def _find_gateway(service: InferenceService, mode: str, reader: Reader) -> Local
 
 def _check_calls(service: InferenceService, mode: str, reader: Reader) -> str:
     """Return the fix if no route reads the tag header of the transformer's calls, or else ""."""
-    transformer = next(callers.list_components(service))
+    transformer = calls.list_calls(service.raw)[0]
     if mode == "Standard":
         if remedy := split_bypass.check_transformer(service, reader):
             return remedy

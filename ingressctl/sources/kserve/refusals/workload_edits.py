@@ -12,7 +12,7 @@ from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, uid_of
 from ingressctl.api.switches import Switch
 from ingressctl.api.traffic import FULL_PERCENT
-from ingressctl.core import remedies
+from ingressctl.core import callers, remedies
 from ingressctl.core.kinds import DEPLOYMENT, SERVICE
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader
@@ -21,7 +21,7 @@ from ingressctl.finding_codes import codes
 from ingressctl.sources.kserve.inferenceservice import components_phase
 from ingressctl.sources.kserve.inferenceservice.edit_consent import describe_service
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
-from ingressctl.sources.kserve.inferenceservice.workloads import callers, port_changes
+from ingressctl.sources.kserve.inferenceservice.workloads import port_changes
 from ingressctl.sources.kserve.inferenceservice.workloads.port_changes import Pair
 from ingressctl.sources.kserve.rollouts import model_identity, scopes, target
 

@@ -5,11 +5,11 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
+from ingressctl.api.containers import has_argument
 from ingressctl.api.refs import Raw
 from ingressctl.api.switches import Switch
 from ingressctl.core.snapshot import Reader
 from ingressctl.sources.kserve.common import configuration
-from ingressctl.sources.kserve.inferenceservice.podspec import pods
 from ingressctl.sources.kserve.inferenceservice.podspec.webhook_annotations import MODEL_PATH
 
 LEADING_ARGS = ("--model_name", "--http_port")
@@ -28,12 +28,12 @@ def build_container(art: Raw, default_args: Mapping[str, str], *, reader: Reader
         **{
             name: default_args[name]
             for name in LEADING_ARGS
-            if duplicate_args or not pods.has_argument(user_args, name)
+            if duplicate_args or not has_argument(user_args, name)
         },
         **{
             name: default_args[name]
             for name in default_args
-            if not pods.has_argument([*LEADING_ARGS, *user_args], name)
+            if not has_argument([*LEADING_ARGS, *user_args], name)
         },
         **_build_art_args(art),
     }

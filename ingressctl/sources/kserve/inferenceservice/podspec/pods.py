@@ -100,11 +100,6 @@ def set_env_var(container: Raw, name: str, value: str) -> Raw:
     return {**container, "env": env}
 
 
-def has_argument(args: Iterable[str], name: str) -> bool:
-    """Return whether `args` has the flag as ``--x``, ``--x=...`` or ``--x ...``."""
-    return any(str(arg).split("=", 1)[0].split(" ", 1)[0] == name for arg in args)
-
-
 def _default_port_protocols(container: Raw) -> Raw:
     ports = container.get("ports")
     if not ports:

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
+from ingressctl.api.containers import has_argument
 from ingressctl.api.kserve.inferenceservices import Component, InferenceService
 from ingressctl.api.refs import Raw
 from ingressctl.api.switches import Switch
@@ -40,7 +41,7 @@ def _add_missing_args(
 ) -> dict[str, object]:
     args = list(container.get("args") or ())
     for name, value in default_args.items():
-        if (port_always and name == "--http_port") or not pods.has_argument(args, name):
+        if (port_always and name == "--http_port") or not has_argument(args, name):
             args += [name, value]
     return {**container, "args": args}
 

@@ -3,28 +3,34 @@
 from __future__ import annotations
 
 import json
+import re
 import shlex
 from collections.abc import Iterator
+from functools import reduce
+from operator import getitem
+from typing import Any
 from urllib.parse import urlsplit
 
-from ingressctl.api.formats import urls
+from ingressctl.api import calls, containers
+from ingressctl.api.calls import Call
+from ingressctl.api.containers import PREDICTOR_HOST
 from ingressctl.api.formats.mappings import get_list, get_mapping
 from ingressctl.api.kserve.inferenceservices import InferenceService
 from ingressctl.api.refs import Raw
 from ingressctl.core.snapshot import Reader
 from ingressctl.sources.kserve.common import domain_templates, service_urls
 from ingressctl.sources.kserve.inferenceservice.alias import in_cluster
-from ingressctl.sources.kserve.inferenceservice.workloads.callers import Caller
 
-_FLAG = "--predictor_host"
+_SETTING = re.compile(rf"""{PREDICTOR_HOST}[= ]+(?:"[^"]*"|'[^']*'|[^\s;&]+)""")
 
 
-def describe(caller: Caller, service: InferenceService, reader: Reader) -> tuple[str, str]:
+def describe(caller: Call, service: InferenceService, reader: Reader) -> tuple[str, str]:
     """Return the edit in words, for a manifest, and as a command."""
     alias = in_cluster.get_route_name(service)
     if caller.is_component:
         host = f"{alias}.{service.namespace}"
-        words, patch = f"set {_FLAG} to {host}", _patch_component(caller, service, host)
+        obj = service.raw if caller.ref == service.ref else reader.get_manifest(caller.ref)
+        words, patch = f"set {PREDICTOR_HOST} to {host}", _patch_component(caller, obj or {}, host)
     elif caller.kind == "graph":
         host = domain_templates.format_internal_host(service, alias, reader)
         words = f"give its steps a serviceUrl at {host}"
@@ -40,42 +46,41 @@ def describe(caller: Caller, service: InferenceService, reader: Reader) -> tuple
     return words, f"kubectl {shlex.join(command)}"
 
 
-def _patch_component(caller: Caller, service: InferenceService, host: str) -> list[Raw]:
-    """KServe adds no flag of its own if an argument starts with it, and the last one counts."""
-    containers = get_list(get_mapping(service.raw, "spec", caller.kind), "containers")
-    container: Raw = next(iter(containers), {})
-    is_in_command = caller.host and _FLAG not in str(container.get("args"))
-    field = "command" if is_in_command else "args"
-    path = f"/spec/{caller.kind}/containers/0/{field}"
-    args = list(map(str, get_list(container, field)))
-    if not args:
-        return [{"op": "add", "path": path, "value": [f"{_FLAG}={host}"]}]
-    if not caller.host:
-        return [{"op": "add", "path": f"{path}/-", "value": f"{_FLAG}={host}"}]
-    index = max(index for index, arg in enumerate(args) if _FLAG in arg)
-    if args[index].endswith(_FLAG):
-        return [{"op": "replace", "path": f"{path}/{index + 1}", "value": host}]
-    before, _, after = args[index].rpartition(_FLAG)
-    _, space, rest = after.lstrip("= ").partition(" ")
-    value = f"{before}{_FLAG}={host}{space}{rest}"
-    return [{"op": "replace", "path": f"{path}/{index}", "value": value}]
+def _patch_component(caller: Call, obj: Raw, host: str) -> list[Raw]:
+    """Replace the flag where it takes effect, or else add it to `args`, where KServe looks."""
+    container: Raw = next(iter(get_list(get_mapping(obj, "spec", caller.kind), "containers")), {})
+    path, setting = f"/spec/{caller.kind}/containers/0", f"{PREDICTOR_HOST}={host}"
+    for field in ("args", "command") if caller.host else ():
+        words = list(map(str, get_list(container, field)))
+        for index, word in reversed(list(enumerate(words))):
+            at, value = index, _SETTING.sub(setting, word)
+            if word == PREDICTOR_HOST:
+                at, value = index + 1, host
+            edited = {**container, field: [*words[:at], value, *words[at + 1 :]]}
+            if containers.read_predictor_host(edited) == host:
+                return [{"op": "replace", "path": f"{path}/{field}/{at}", "value": value}]
+    if get_list(container, "args"):
+        return [{"op": "add", "path": f"{path}/args/-", "value": setting}]
+    return [{"op": "add", "path": f"{path}/args", "value": [setting]}]
 
 
 def _patch_steps(
-    caller: Caller, service: InferenceService, host: str, reader: Reader
+    caller: Call, service: InferenceService, host: str, reader: Reader
 ) -> Iterator[Raw]:
-    """A step may have only one of serviceName and serviceUrl."""
-    for name, node in get_mapping(reader.get(caller.ref), "spec", "nodes").items():
-        escaped = name.replace("~", "~0").replace("/", "~1")
-        for index, step in enumerate(get_list(node, "steps")):
-            path, url = f"/spec/nodes/{escaped}/steps/{index}", str(step.get("serviceUrl") or "")
-            if caller.host and url and urls.get_host(url) == caller.host:
-                value = urlsplit(url)._replace(scheme="http", netloc=host).geturl()
-                yield {"op": "replace", "path": f"{path}/serviceUrl", "value": value}
-            elif not (caller.host or url) and step.get("serviceName") == service.name:
-                value = f"http://{host}{_find_path(service, reader)}"
-                yield {"op": "remove", "path": f"{path}/serviceName"}
-                yield {"op": "add", "path": f"{path}/serviceUrl", "value": value}
+    """Point each step that makes the call at the host. A step has either a name or a URL."""
+    graph: Any = reader.get_manifest(caller.ref)
+    for call in calls.list_calls(graph) if graph else ():
+        if (call.target, call.host) != (caller.target, caller.host):
+            continue
+        path = "".join(f"/{str(key).replace('~', '~0').replace('/', '~1')}" for key in call.field)
+        if call.host:
+            url = urlsplit(reduce(getitem, call.field, graph)["serviceUrl"])
+            value = url._replace(scheme="http", netloc=host).geturl()
+            yield {"op": "replace", "path": f"{path}/serviceUrl", "value": value}
+        else:
+            value = f"http://{host}{_find_path(service, reader)}"
+            yield {"op": "remove", "path": f"{path}/serviceName"}
+            yield {"op": "add", "path": f"{path}/serviceUrl", "value": value}
 
 
 def _find_path(service: InferenceService, reader: Reader) -> str:

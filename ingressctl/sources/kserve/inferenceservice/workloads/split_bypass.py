@@ -8,10 +8,12 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ingressctl.api.kserve.inferenceservices import InferenceService
+from ingressctl.api.calls import Call
+from ingressctl.api.kserve.inferenceservices import InferenceService, parse_lenient
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Ref, annotations_of, labels_of
 from ingressctl.api.switches import Switch
+from ingressctl.core import callers
 from ingressctl.core.installed import suggest_providers
 from ingressctl.core.kinds import DEPLOYMENT
 from ingressctl.core.model import MESH, Host, HostGroup, Route
@@ -33,10 +35,8 @@ from ingressctl.sources.kserve.inferenceservice.alias import in_cluster
 from ingressctl.sources.kserve.inferenceservice.alias.in_cluster import Split
 from ingressctl.sources.kserve.inferenceservice.workloads import (
     caller_edits,
-    callers,
     used_backends,
 )
-from ingressctl.sources.kserve.inferenceservice.workloads.callers import Caller
 
 TRANSFORMER = "the transformer"
 _ALL_CALLERS = "all callers of this cluster-local service"
@@ -137,7 +137,8 @@ def check_transformer(service: InferenceService, reader: Reader) -> str:
 def is_explainer_stable(service: InferenceService, reader: Reader) -> bool:
     """Return whether the service has an explainer that calls only the stable predictor."""
     found = callers.list_callers(service, service.object_name("predictor"), reader)
-    explainer = next((caller for caller in found if caller.kind == "explainer"), None)
+    own = (caller for caller in found if caller.ref == service.ref)
+    explainer = next((caller for caller in own if caller.kind == "explainer"), None)
     split = in_cluster.select(service, reader)
     return explainer is not None and not _is_meshed(service, split, explainer, reader)
 
@@ -220,7 +221,7 @@ def _lacks_weights(name: str, reader: Reader) -> bool:
     return name in reader.providers and "weights" not in reader.providers[name].capabilities
 
 
-def _list_callers(service: InferenceService, reader: Reader) -> Iterator[Caller]:
+def _list_callers(service: InferenceService, reader: Reader) -> Iterator[Call]:
     """An explainer is meant to explain the stable model."""
     found = callers.list_callers(service, service.object_name("predictor"), reader)
     return (caller for caller in found if caller.kind != "explainer")
@@ -239,19 +240,16 @@ def _has_only_kserves_address(service: InferenceService, reader: Reader) -> bool
 
 
 def _check_caller(
-    caller: Caller, service: InferenceService, split: Split, reader: Reader
+    caller: Call, service: InferenceService, split: Split, reader: Reader
 ) -> Bypass | None:
     if _is_meshed(service, split, caller, reader):
         return None
+    subject = caller.describe(service.ref)
     if split.gateway is None:
-        return Bypass(str(caller), describe_remedy(service, reader), caller.ref)
-    if (
-        caller.is_component
-        and split.has_mesh_route
-        and in_cluster.has_proxy(service, caller.kind, reader)
-    ):
+        return Bypass(subject, describe_remedy(service, reader), caller.ref)
+    if caller.is_component and split.has_mesh_route and has_proxy(service, caller, reader):
         name = in_cluster.get_mesh_route_name(service, has_alias=True)
-        return Bypass(str(caller), f"check that the mesh accepts route {name}", caller.ref)
+        return Bypass(subject, f"check that the mesh accepts route {name}", caller.ref)
     settings = reader.settings
     follows_address = "workloads" in settings.write or (
         caller.kind == "mapping" and settings.replaces_serving
@@ -259,22 +257,31 @@ def _check_caller(
     if follows_address and not caller.host:
         return None
     remedy, command = caller_edits.describe(caller, service, reader)
-    return Bypass(str(caller), remedy, caller.ref, command)
+    return Bypass(subject, remedy, caller.ref, command)
 
 
 def _is_meshed(
-    service: InferenceService, split: Split, caller: Caller | None, reader: Reader
+    service: InferenceService, split: Split, caller: Call | None, reader: Reader
 ) -> bool:
     """Return whether the mesh's route splits a caller's requests. None is any pod beside it."""
     if not split.has_mesh_route or (caller and caller.kind == "mapping"):
         return False  # no mesh splits a gateway's requests
-    if caller and caller.is_component:
-        has_proxy = in_cluster.has_proxy(service, caller.kind, reader)
-    else:
-        graph = (reader.get(caller.ref) if caller else None) or {}
-        metadata = labels_of(graph), annotations_of(graph)
-        has_proxy = in_cluster.applies_mesh_routes(service, *metadata, reader)
-    return has_proxy and not _is_mesh_route_refused(service, split, reader)
+    return has_proxy(service, caller, reader) and not _is_mesh_route_refused(service, split, reader)
+
+
+def has_proxy(service: InferenceService, caller: Call | None, reader: Reader) -> bool:
+    """Return whether a mesh's routes apply to a caller. None is any pod beside the service."""
+    if caller is None:
+        return in_cluster.applies_mesh_routes(service, {}, {}, reader)
+    obj = service.raw if caller.ref == service.ref else reader.get_manifest(caller.ref) or {}
+    if caller.is_component:
+        owner = parse_lenient(obj)
+        return owner is not None and in_cluster.has_proxy(owner, caller.kind, reader)
+    metadata = labels_of(obj), annotations_of(obj)
+    if caller.ref.namespace == service.namespace:
+        return in_cluster.applies_mesh_routes(service, *metadata, reader)
+    namespace = mesh_proxies.get_namespace(caller.ref.namespace, reader)
+    return mesh_proxies.get_istio_mode(namespace, *metadata) == "sidecar"
 
 
 def _is_mesh_route_refused(service: InferenceService, split: Split, reader: Reader) -> bool:

@@ -9,25 +9,24 @@ The planner applies the same rule to the service's own routes, in `reconcile.wri
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterable, Iterator, Mapping
 from datetime import datetime
 from typing import NamedTuple
 
+from ingressctl.api import calls
 from ingressctl.api.annotations.keys import GRAPH_CHECKSUM
 from ingressctl.api.formats import urls
 from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.formats.timestamps import parse_timestamp
-from ingressctl.api.knative import ingresses
+from ingressctl.api.knative import ingresses, keys
 from ingressctl.api.kserve.inferenceservices import OPTIONAL_COMPONENTS
 from ingressctl.api.observed_generation import get_generation, is_outdated
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, annotations_of, kind_of, labels_of, owner_of, ref_of
-from ingressctl.core import waits
+from ingressctl.core import backends, callers, waits
 from ingressctl.core.drift import managed_fields
-from ingressctl.core.kinds import CONFIG_MAP, DEPLOYMENT, KNATIVE_SERVICE
+from ingressctl.core.kinds import CONFIG_MAP, DEPLOYMENT, INFERENCE_GRAPH, KNATIVE_SERVICE
 from ingressctl.core.results.outcome import Child
-from ingressctl.core.route_format import parse_service
 from ingressctl.core.routing import removed_tags
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.status import conditions, stored_routes, workload_progress
@@ -35,11 +34,8 @@ from ingressctl.sources.kserve.inferenceservice.alias import in_cluster
 from ingressctl.sources.kserve.inferenceservice.podspec import pods
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
 from ingressctl.sources.kserve.inferenceservice.workload import COMPONENT_LABEL
-from ingressctl.sources.kserve.inferenceservice.workloads import callers
 
 _WORKLOADS = (DEPLOYMENT, KNATIVE_SERVICE)
-_URL_HOST = re.compile(r"https?://([\w.-]+)")
-"""Finds `iris.ml` in a graph's ``"serviceUrl": "http://iris.ml:8080/v1"``."""
 
 
 class _StaleService(NamedTuple):
@@ -125,7 +121,8 @@ def _select_used(
         return set()
     # Unknown clients use the published address.
     published = get_mapping(scope.service.status, "address").get("url")
-    used = _parse_services([urls.get_host(str(published or ""))], scope)
+    address = calls.parse_host(urls.get_host(str(published or "")), scope.service.namespace)
+    used = {address.name} if address else set()
     # A caller uses its current targets, and during its update also those that it may have had.
     for caller in _list_running_callers(scope, stale, now):
         used |= caller.services
@@ -151,47 +148,49 @@ def _is_progressing(caller: _RunningCaller, reader: Reader, now: datetime) -> bo
 
 
 def _is_canary(name: str, scope: ServiceScope) -> bool:
-    return any(name == f"{scope.service.name}-{tag}-predictor" for tag in scope.stored_canaries)
+    found = backends.identify_own(scope.service.raw, name)
+    return found is not None and found.variant in scope.stored_canaries
 
 
 def _list_running_callers(
     scope: ServiceScope, stale: Iterable[str], now: datetime
 ) -> Iterator[_RunningCaller]:
     service, reader = scope.service, scope.reader
-    # A removed transformer or explainer calls the predictor for as long as it exists.
-    for workload in _list_workloads(reader.owned(service.owner)):
-        if labels_of(workload).get(COMPONENT_LABEL) in OPTIONAL_COMPONENTS:
-            hosts = map(callers.read_predictor_host, pods.list_containers(workload))
-            is_updating = _is_updating(workload, reader, now)
-            services = _parse_services(hosts, scope)
-            yield _RunningCaller(
-                services, is_updating, [workload], former_components=("predictor",)
-            )
-
     names = (service.object_name(service.entry), *stale)
-    declared = {
-        caller.ref for name in names for caller in callers.list_callers(service, name, reader)
-    }
+    found = [call for name in names for call in callers.list_callers(service, name, reader)]
+    declared = {call.ref for call in found}
+
+    # A removed transformer or explainer calls the predictor for as long as it exists.
+    others = dict.fromkeys(call.ref for call in found if call.is_component)
+    for owner in (service.raw, *(reader.get(ref) for ref in others if ref != service.ref)):
+        for workload in _list_workloads(reader.owned(owner_of(owner))) if owner else ():
+            if labels_of(workload).get(COMPONENT_LABEL) in OPTIONAL_COMPONENTS:
+                services = _list_called([workload], service.namespace)
+                is_updating = _is_updating(workload, reader, now)
+                yield _RunningCaller(services, is_updating, [workload], ("predictor",))
 
     # A graph that is being updated may have called the service before its edit.
-    for graph in callers.list_graphs(service.namespace, reader):
-        is_declared = ref_of(graph) in declared
-        if is_declared or not _is_settled(graph, reader, now):
-            yield _read_router(graph, scope, now)._replace(is_declared=is_declared)
+    is_installed = INFERENCE_GRAPH not in reader.settings.absent
+    local = map(ref_of, reader.list(INFERENCE_GRAPH, service.namespace) if is_installed else ())
+    for ref in dict.fromkeys((*local, *(call.ref for call in found if call.kind == "graph"))):
+        graph = reader.get(ref)
+        if graph and (ref in declared or not _is_settled(graph, reader, now)):
+            yield _read_router(graph, scope, now)._replace(is_declared=ref in declared)
 
     # A DomainMapping calls the service through its KIngress, which has the same name.
     declared_names = {ref.name for ref in declared}
-    for ingress in callers.list_mapping_ingresses(service.namespace, reader):
+    labels = {keys.DOMAIN_MAPPING_NAMESPACE: service.namespace}
+    for ingress in reader.list(ingresses.KIND, service.namespace, labels):
         is_updating = _is_reloading(ingress, reader, now)
         is_declared = ref_of(ingress).name in declared_names
-        services = callers.list_backend_names(ingress)
+        services = _list_called([ingress], service.namespace)
         yield _RunningCaller(services, is_updating, [ingress], is_declared=is_declared)
 
 
 def is_router_moving(graph: Raw, name: str, reader: Reader) -> bool:
     """Return whether a graph has a router that may not call the named Service yet."""
-    routers, config_maps, hosts = _list_router_parts(graph, reader)
-    is_named = any(host.partition(".")[0] == name for host in hosts)
+    routers, config_maps = _list_router_parts(graph, reader)
+    is_named = name in _list_called((*routers, *config_maps), ref_of(graph).namespace)
     return any(
         not (is_named and _has_current_graph(router, config_maps))
         or workload_progress.may_serve_earlier_template(router)
@@ -199,25 +198,21 @@ def is_router_moving(graph: Raw, name: str, reader: Reader) -> bool:
     )
 
 
-def _list_router_parts(graph: Raw, reader: Reader) -> tuple[list[Raw], list[Raw], list[str]]:
-    """Return a graph's routers, its ConfigMaps, and the hosts of the steps that these name."""
+def _list_router_parts(graph: Raw, reader: Reader) -> tuple[list[Raw], list[Raw]]:
+    """Return a graph's routers and its ConfigMaps."""
     owned = reader.owned(owner_of(graph))
-    routers = _list_workloads(owned)
-    config_maps = [obj for obj in owned if kind_of(obj) == CONFIG_MAP]
-    texts = [str(obj.get("data")) for obj in config_maps]
-    texts += (str(item.get("args")) for router in routers for item in pods.list_containers(router))
-    return routers, config_maps, _URL_HOST.findall(" ".join(texts))
+    return _list_workloads(owned), [obj for obj in owned if kind_of(obj) == CONFIG_MAP]
 
 
 def _read_router(graph: Raw, scope: ServiceScope, now: datetime) -> _RunningCaller:
-    routers, config_maps, hosts = _list_router_parts(graph, scope.reader)
+    routers, config_maps = _list_router_parts(graph, scope.reader)
     # The ConfigMap is written first, so the routers may not have begun to update yet.
     is_updating = any(
         _is_updating(router, scope.reader, now) or not _has_current_graph(router, config_maps)
         for router in routers
     )
-    services = _parse_services(hosts, scope)
-    return _RunningCaller(services, is_updating, [*routers, *config_maps])
+    objects = [*routers, *config_maps]
+    return _RunningCaller(_list_called(objects, scope.service.namespace), is_updating, objects)
 
 
 def _has_current_graph(router: Raw, config_maps: Iterable[Raw]) -> bool:
@@ -266,8 +261,7 @@ def _list_workloads(objects: Iterable[Raw]) -> list[Raw]:
     return [obj for obj in objects if kind_of(obj) in _WORKLOADS]
 
 
-def _parse_services(hosts: Iterable[str], scope: ServiceScope) -> set[str]:
-    """Return the names of the Services in this namespace to which the hosts lead."""
-    namespace = scope.service.namespace
-    services = (parse_service(host, namespace) for host in hosts if host)
-    return {ref.name for ref in services if ref.namespace == namespace}
+def _list_called(objects: Iterable[Raw], namespace: str) -> set[str]:
+    """Return the names of the namespace's Services that the objects call."""
+    targets = (call.target for obj in objects for call in calls.list_calls(obj))
+    return {ref.name for ref in targets if ref and ref.namespace == namespace}

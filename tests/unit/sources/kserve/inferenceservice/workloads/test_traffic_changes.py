@@ -1,5 +1,7 @@
 """Which workloads keep their traffic, and how much, while a service changes."""
 
+import json
+
 import pytest
 
 from ingressctl.api.knative import keys
@@ -98,9 +100,9 @@ def test_a_removed_transformer_stays_while_a_graph_still_calls_it(step, is_kept)
         "metadata": {"name": "pipe", "namespace": "team-a", "uid": "graph"},
         "spec": {"nodes": {"root": {"routerType": "Sequence", "steps": [{"serviceName": "iris"}]}}},
     }
-    resolved = builders.configmap(
-        "pipe-graph", "team-a", {"graph.json": f'"http://iris-{step}.team-a.svc.cluster.local"'}
-    )
+    steps = [{"serviceUrl": f"http://iris-{step}.team-a.svc.cluster.local"}]
+    document = json.dumps({"nodes": {"root": {"routerType": "Sequence", "steps": steps}}})
+    resolved = builders.configmap("pipe-graph", "team-a", {"graph.json": document})
     resolved["metadata"]["ownerReferences"] = [owner_of(graph).reference()]
     outcome = reconcile(service({"predictor": PREDICTOR}), *transformer, graph, resolved)
     assert ("iris-transformer" in outcome.serving) == is_kept

@@ -1,0 +1,76 @@
+"""Find the calls that lead to a Service of an InferenceService, from any namespace."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from ingressctl.api import calls
+from ingressctl.api.calls import Call
+from ingressctl.api.kserve.inferenceservices import InferenceService
+from ingressctl.api.records import replace
+from ingressctl.api.refs import Raw, Ref, controller_ref, ref_of
+from ingressctl.core.extensions import get_format
+from ingressctl.core.kinds import (
+    DOMAIN_MAPPING,
+    GRPC_ROUTE,
+    HTTP_PROXY,
+    HTTP_ROUTE,
+    INGRESS,
+    KNATIVE_INGRESS,
+    SERVICE,
+    VIRTUAL_SERVICE,
+)
+from ingressctl.core.snapshot import Reader
+
+_ROUTE_KINDS = (HTTP_ROUTE, GRPC_ROUTE, VIRTUAL_SERVICE, HTTP_PROXY, INGRESS)
+
+
+def list_callers(service: InferenceService, name: str, reader: Reader) -> Iterator[Call]:
+    """Yield one call for each caller and host that leads to the service's Service `name`.
+
+    The components are those of `service`, which may be an edited copy of the stored one.
+    """
+    target = Ref(*SERVICE, service.namespace, name)
+    for call in calls.list_calls(service.raw):
+        if call.target == target or (not call.host and name == service.object_name("predictor")):
+            yield call
+    is_entry = name == service.object_name(service.entry)
+    found = (
+        *(list_calls_to(service.ref, reader) if is_entry else ()),
+        *list_calls_to(target, reader),
+    )
+    others = (call for call in found if call.ref != service.ref)
+    yield from {(call.kind, call.ref, call.host): call for call in others}.values()
+
+
+def list_calls_to(target: Ref, reader: Reader) -> Iterator[Call]:
+    """Yield the calls that manifests make to a Service, an InferenceService or a graph."""
+    for call in reader.list_calls_to(target):
+        if call.ref.group_kind != KNATIVE_INGRESS:
+            yield call
+        elif not reader.exists(mapping := Ref(*DOMAIN_MAPPING, *call.ref[2:])):
+            yield replace(call, ref=mapping)
+
+
+def list_route_calls(target: Ref, reader: Reader) -> Iterator[Call]:
+    """Yield the calls that users' own routes make to a Service.
+
+    This reads every route, so it is for checks and not for a reconcile.
+    """
+    yield from reader.derived("route calls", _index_routes).get(target, ())
+
+
+def _index_routes(reader: Reader) -> dict[Ref, list[Call]]:
+    index: dict[Ref, list[Call]] = {}
+    routes = (obj for kind in _ROUTE_KINDS for obj in reader.list(kind))
+    for route in (obj for obj in routes if controller_ref(obj) is None):
+        for target in dict.fromkeys(_iter_targets(route, reader)):
+            index.setdefault(target, []).append(Call("route", ref_of(route), target, target.name))
+    return index
+
+
+def _iter_targets(route: Raw, reader: Reader) -> Iterator[Ref]:
+    """Yield the Services that a route's requests reach, also by a Host that it gives a gateway."""
+    for backend in get_format(route, reader.providers).list_backends(route):
+        rewritten = calls.parse_host(backend.rewritten_host, ref_of(route).namespace)
+        yield rewritten or backend.service

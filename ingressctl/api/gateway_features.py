@@ -77,6 +77,8 @@ class Implementation(Record):
     """The most backends in one rule, if it allows fewer than the CRD."""
     rule_quota: int = 0
     """The default quota of rules per Gateway. Each host, match and port of a route counts."""
+    needs_action: bool = False
+    """Whether it reports the whole route as failed if a rule neither forwards nor redirects."""
 
     def lacks(self, feature: Feature) -> bool:
         """Return whether routes for this implementation must not use the feature."""
@@ -149,6 +151,7 @@ KNOWN = (
         "kgateway",
         has_default_routes=True,
         default_timeout="15s",
+        needs_action=True,
     ),
     Implementation(
         "kong",

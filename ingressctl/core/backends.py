@@ -10,15 +10,24 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 from contextlib import suppress
+from itertools import product
 from typing import Literal
 
 from ingressctl.api import calls
 from ingressctl.api.calls import Call
+from ingressctl.api.formats import urls
 from ingressctl.api.formats.mappings import get_mapping, get_text, list_items
+from ingressctl.api.formats.spelling import build_word_pattern
 from ingressctl.api.knative import keys
 from ingressctl.api.kserve import route_labels
 from ingressctl.api.kserve.derived_names import ALIAS_SUFFIX, APP_PREFIX
-from ingressctl.api.kserve.inferenceservices import COMPONENTS, KNATIVE_TAGS, LEGACY_SUFFIX
+from ingressctl.api.kserve.inferenceservices import (
+    COMPONENTS,
+    KNATIVE_TAGS,
+    LEGACY_SUFFIX,
+    STABLE_TAG,
+    parse_lenient,
+)
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, controller_ref, is_alias, ref_of
 from ingressctl.core import naming
@@ -55,6 +64,11 @@ class Identity(Value, frozen=True):
     service: str = ""
     """The name of the Service that was identified, or "" if none was named."""
 
+    @property
+    def is_predictor(self) -> bool:
+        """Whether it is the Service of one version of the predictor, in the spec or not."""
+        return self.component == "predictor" and self.role in ("component", "canary", "former")
+
 
 def identify(service: Ref, reader: Reader) -> Identity | None:
     """Return whose Service this is, or None. The Service does not have to exist."""
@@ -65,7 +79,8 @@ def identify_call(call: Call, reader: Reader) -> Identity | None:
     """Return what a call reaches, or None if that is unknown."""
     if call.target is None:
         claims = reader.claims(call.host.removesuffix(".")) if reader.claimants else ()
-        return Identity(claims[0].holder) if claims else None
+        owner = reader.get(claims[0].holder) if claims else None
+        return identify_host(owner, call.host, reader) if owner else None
     if call.is_component and not call.host:
         owner = reader.get_manifest(call.target) or {}
         name = get_text(owner, "spec", "predictor", "name")
@@ -110,9 +125,46 @@ def identify_own(obj: Raw, name: str) -> Identity | None:
     return Identity(owner, _find_role(spec, component, variant), component, variant, name)
 
 
+def identify_host(obj: Raw, host: str, reader: Reader) -> Identity:
+    """Return what a host means to the object that serves it: a tag, a canary, or else itself."""
+    owner, status = ref_of(obj), get_mapping(obj, "status")
+    service = calls.parse_host(host, owner.namespace)
+    name = service.name if service and service.namespace == owner.namespace else ""
+    if name and (found := _match(obj, name, dict(_iter_forms(name, reader)))):
+        return found
+    # The namespace or the domain can make an ordinary host contain the name of a tag.
+    holders = (status, *get_mapping(status, "components").values())
+    if all(urls.get_host(get_text(item, "url")) != host for item in holders):
+        for name, tag in sorted(_iter_tags(obj, reader), key=lambda item: -len(item[0])):
+            if name in host and re.search(build_word_pattern(name), host):
+                return tag
+    return Identity(owner)
+
+
+def get_variant(obj: Raw, name: str) -> str:
+    """Return the name of the canary or named predictor behind a service's own Service, or ""."""
+    found = identify_own(obj, name)
+    return found.variant if found and found.is_predictor else ""
+
+
 def strip_revision(name: str) -> str:
     """Return the name of the Knative Service from which Knative derives a revision's Service."""
     return _REVISION_SUFFIX.sub("", name)
+
+
+def _iter_tags(obj: Raw, reader: Reader) -> Iterator[tuple[str, Identity]]:
+    """Yield the tags that an InferenceService may have, by the name in their public hosts."""
+    service = parse_lenient(obj)
+    if service is None:
+        return
+    for tag in (STABLE_TAG, *service.list_variant_names()):
+        yield service.build_tag_name(tag), Identity(service.ref, "tag", "predictor", tag)
+    for (component, _), tag in product(service.components, KNATIVE_TAGS):
+        with suppress(naming.InvalidNameError):  # Knative cannot serve the tag either
+            name = knative_hosts.render_tagged_name(
+                service.object_name(component), tag, reader=reader
+            )
+            yield name, Identity(service.ref, "tag", component, tag)
 
 
 def _find_role(spec: Raw, component: str, variant: str) -> Role:

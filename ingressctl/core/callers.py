@@ -9,6 +9,7 @@ from ingressctl.api.calls import Call
 from ingressctl.api.kserve.inferenceservices import InferenceService
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, controller_ref, ref_of
+from ingressctl.core import backends
 from ingressctl.core.extensions import get_format
 from ingressctl.core.kinds import (
     DOMAIN_MAPPING,
@@ -52,12 +53,12 @@ def list_calls_to(target: Ref, reader: Reader) -> Iterator[Call]:
             yield replace(call, ref=mapping)
 
 
-def list_route_calls(target: Ref, reader: Reader) -> Iterator[Call]:
-    """Yield the calls that users' own routes make to a Service.
+def list_route_calls(owner: Ref, reader: Reader) -> Iterator[Call]:
+    """Yield the calls that users' own routes make to the Services of an owner.
 
     This reads every route, so it is for checks and not for a reconcile.
     """
-    yield from reader.derived("route calls", _index_routes).get(target, ())
+    yield from reader.derived("route calls", _index_routes).get(owner, ())
 
 
 def _index_routes(reader: Reader) -> dict[Ref, list[Call]]:
@@ -65,7 +66,9 @@ def _index_routes(reader: Reader) -> dict[Ref, list[Call]]:
     routes = (obj for kind in _ROUTE_KINDS for obj in reader.list(kind))
     for route in (obj for obj in routes if controller_ref(obj) is None):
         for target in dict.fromkeys(_iter_targets(route, reader)):
-            index.setdefault(target, []).append(Call("route", ref_of(route), target, target.name))
+            if found := backends.identify(target, reader):
+                call = Call("route", ref_of(route), target, target.name)
+                index.setdefault(found.owner, []).append(call)
     return index
 
 

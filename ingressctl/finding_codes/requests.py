@@ -194,8 +194,8 @@ WRONG_PREDICTOR_HOST = define(
     "remove the argument, or set it to {right}",
 )
 """Cause: A transformer or explainer has its own `--predictor_host` argument, which names a Service
-or port that does not exist, or the component itself. In Knative mode, the host also needs its
-namespace, unless the pod has an Istio sidecar. The calls to the predictor fail.
+or port that does not exist, or the component itself. The alias, and any host in Knative mode, also
+needs its namespace, unless the pod has an Istio sidecar. The calls to the predictor fail.
 
 Example: The argument still has the `-default` suffix of old KServe releases.
 

@@ -30,6 +30,8 @@ SOURCE_URI_ANNOTATION = "internal.serving.kserve.io/storage-initializer-sourceur
 LEGACY_SUFFIX = "-default"
 """The end of the workloads' names under the first releases of KServe."""
 LATEST_TAG, PREVIOUS_TAG = "latest", "prev"
+STABLE_TAG = "stable"
+"""The tag of the predictor in Standard mode."""
 KNATIVE_TAGS = (LATEST_TAG, PREVIOUS_TAG)
 TAG_ANNOTATION = "serving.kserve.io/enable-tag-routing"
 DEFAULT_TAG_HEADER = "Knative-Serving-Tag"
@@ -201,6 +203,15 @@ class InferenceService:
     def canary_name(self, canary: Canary) -> str:
         """Return the name of a canary's Service and Deployment."""
         return self.build_predictor_name(str(canary.predictor.name))
+
+    def list_variant_names(self) -> list[str]:
+        """Return the names of the predictor, if it has one, and of the canaries."""
+        predictors = (self.spec.predictor, *(canary.predictor for canary in self.canaries))
+        return list(dict.fromkeys(item.name for item in predictors if item.name))
+
+    def build_tag_name(self, tag: str) -> str:
+        """Return the name that domainTemplate gets for the host of a Standard-mode tag."""
+        return f"{tag}-{self.name}-predictor"
 
     def build_predictor_name(self, name: str) -> str:
         """Return the name of a named predictor's objects, even if it has left the spec."""

@@ -2,21 +2,49 @@
 
 from __future__ import annotations
 
+from typing import NamedTuple
+
 import msgspec
 
+from ingressctl.api import calls
 from ingressctl.api.formats.mappings import get_text
-from ingressctl.api.refs import Raw
+from ingressctl.api.refs import Raw, Ref
+from ingressctl.core.kinds import INFERENCE_GRAPH, SERVICE
 from ingressctl.core.status.route_status import PRIVATE_STEPS_ANNOTATION
-from ingressctl.extensions.graph_privacy.callees import Call
+
+
+class Target(NamedTuple):
+    """What a step calls: an InferenceService, an InferenceGraph, or the Service in its URL."""
+
+    kind: str
+    namespace: str
+    name: str
+    is_explanation: bool = False
+
+    @property
+    def ref(self) -> Ref:
+        """The called object."""
+        group = SERVICE[0] if self.kind == SERVICE[1] else INFERENCE_GRAPH[0]
+        return Ref(group, self.kind, self.namespace, self.name)
 
 
 class StepRecord(msgspec.Struct, frozen=True, omit_defaults=True):
     """Every graph gets one when it is first reconciled, even if it is empty."""
 
-    calls: tuple[Call, ...] = ()
+    calls: tuple[Target, ...] = ()
     """The calls that reach something restricted, in the spec or in routers that still run."""
     tolerated: tuple[str, ...] = ()
     """The keys of the restrictions that the graph's host bypassed before it had a record."""
+
+
+def list_targets(obj: Raw) -> list[Target]:
+    """Return what a graph or its router calls inside the cluster, as the record has it."""
+    found = (
+        Target(*call.target[1:], call.is_explanation)
+        for call in calls.list_calls(obj)
+        if call.target
+    )
+    return list(dict.fromkeys(found))
 
 
 def read(graph: Raw) -> StepRecord | None:

@@ -11,14 +11,16 @@ from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.kserve import configmaps, inferenceservices, route_labels
 from ingressctl.api.kserve.configmaps import ConfigError
 from ingressctl.api.refs import Raw, Ref, controller_ref, kind_of, ref_of
+from ingressctl.core import backends
 from ingressctl.core.access import controller_annotations, policy
+from ingressctl.core.backends import Identity
 from ingressctl.core.kinds import INFERENCE_GRAPH, INFERENCE_SERVICE, KNATIVE_SERVICE, SERVICE
 from ingressctl.core.routing import knative_hosts
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source import cluster_local, privacy_signs
 from ingressctl.core.status import private_tags
-from ingressctl.extensions.graph_privacy import callees, record
-from ingressctl.extensions.graph_privacy.callees import Call, Callee
+from ingressctl.extensions.graph_privacy import record
+from ingressctl.extensions.graph_privacy.record import Target
 
 PRIVATE, PROTECTED = "private", "protected"
 
@@ -42,37 +44,39 @@ class Restriction(NamedTuple):
         return f"{subject}, which is {self.cause}"
 
 
-def find_by_call(graph: Raw, reader: Reader) -> dict[Call, list[Restriction]]:
+def find_by_call(graph: Raw, reader: Reader) -> dict[Target, list[Restriction]]:
     """Return the graph's calls that reach something restricted, directly or through graphs."""
     found = {call: _follow(call, ref_of(graph), reader) for call in _list_calls(graph, reader)}
     return {call: restrictions for call, restrictions in found.items() if restrictions}
 
 
-def _list_calls(graph: Raw, reader: Reader) -> list[Call]:
+def _list_calls(graph: Raw, reader: Reader) -> list[Target]:
     """Routers keep calling a step that has left the spec, until they are replaced."""
-    current = () if limits.find_violation(graph) else callees.list_calls(graph)
+    current = () if limits.find_violation(graph) else record.list_targets(graph)
     stored = record.read(graph) if reader.snapshot.is_live else None
     return list(dict.fromkeys((*current, *(stored.calls if stored else ()))))
 
 
-def _follow(first: Call, origin: Ref, reader: Reader) -> list[Restriction]:
+def _follow(first: Target, origin: Ref, reader: Reader) -> list[Restriction]:
     found: list[Restriction] = []
     pending, entered = [first], {origin}
     for call in pending:
-        for callee in callees.resolve(call, reader):
-            ref = ref_of(callee.obj)
-            own = [] if ref == origin else list(_iter_restrictions(callee, call, reader))
+        for callee in backends.iter_identities(call.ref, reader):
+            ref, obj = callee.owner, reader.get(callee.owner) or {}
+            own = [] if ref == origin else list(_iter_restrictions(obj, callee, call, reader))
             found += own
             # The owner of an exposed graph has made public whatever that graph reaches.
-            is_end = own or cluster_local.is_marked_exposed(callee.obj)
+            is_end = own or cluster_local.is_marked_exposed(obj)
             if ref.group_kind == INFERENCE_GRAPH and ref not in entered and not is_end:
                 entered.add(ref)
-                pending += _list_calls(callee.obj, reader)
+                pending += _list_calls(obj, reader)
     return list(dict.fromkeys(found))
 
 
-def _iter_restrictions(callee: Callee, call: Call, reader: Reader) -> Iterator[Restriction]:
-    obj, ref = callee.obj, ref_of(callee.obj)
+def _iter_restrictions(
+    obj: Raw, callee: Identity, call: Target, reader: Reader
+) -> Iterator[Restriction]:
+    ref = callee.owner
     if ref.group_kind == KNATIVE_SERVICE and _is_generated(obj):
         return  # its owner is a callee too, and has the current settings
     if _is_protected(obj):
@@ -81,10 +85,10 @@ def _iter_restrictions(callee: Callee, call: Call, reader: Reader) -> Iterator[R
         yield Restriction(ref, PRIVATE)
         return
     if ref.group_kind == INFERENCE_SERVICE:
-        component = _select_component(callee, call)
+        component = callee.component or _select_component(obj, call)
         if _is_component_private(obj, component, reader):
             yield Restriction(ref, PRIVATE, f"the {component}")
-    if callee.service and _is_private_tag(callee, reader):
+    if callee.service and _is_private_tag(obj, callee.service, reader):
         yield Restriction(ref, PRIVATE, f"the host {callee.service}")
 
 
@@ -119,10 +123,8 @@ def has_local_domain(obj: Raw, reader: Reader) -> bool:
     return False
 
 
-def _select_component(callee: Callee, call: Call) -> str:
-    spec = get_mapping(callee.obj, "spec")
-    if callee.component:
-        return callee.component
+def _select_component(obj: Raw, call: Target) -> str:
+    spec = get_mapping(obj, "spec")
     if call.is_explanation and spec.get("explainer"):
         return "explainer"
     return "transformer" if spec.get("transformer") else "predictor"
@@ -134,9 +136,9 @@ def _is_component_private(obj: Raw, component: str, reader: Reader) -> bool:
     return component == "explainer" and privacy_signs.has_private_explainer(obj, reader)
 
 
-def _is_private_tag(callee: Callee, reader: Reader) -> bool:
-    placeholder = reader.get_manifest(Ref(*SERVICE, ref_of(callee.obj).namespace, callee.service))
+def _is_private_tag(obj: Raw, name: str, reader: Reader) -> bool:
+    placeholder = reader.get_manifest(Ref(*SERVICE, ref_of(obj).namespace, name))
     if private_tags.is_private_placeholder(placeholder or {}):
         return True
-    is_recorded = callee.service in private_tags.read(callee.obj)
-    return is_recorded and private_tags.is_private(callee.obj, callee.service, reader)
+    is_recorded = name in private_tags.read(obj)
+    return is_recorded and private_tags.is_private(obj, name, reader)

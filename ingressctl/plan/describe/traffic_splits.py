@@ -22,6 +22,7 @@ from ingressctl.api.kserve.rollouts import Progress
 from ingressctl.api.records import Record, replace
 from ingressctl.api.refs import Raw, Ref, controller_ref, ref_of
 from ingressctl.api.traffic import FULL_PERCENT
+from ingressctl.core import backends
 from ingressctl.core.kinds import DEPLOYMENT, POD
 from ingressctl.core.model import Service
 from ingressctl.core.snapshot import Reader, Snapshot
@@ -206,7 +207,7 @@ def _list_standard_shares(
                 state, is_unavailable = failure or STARTING, not has_pods
             elif has_pods and not failure:
                 state = STARTING
-        own_name = name.removeprefix(service.name).removesuffix("-predictor").removeprefix("-")
+        own_name = backends.get_variant(service.raw, name)
         variant = role if name == stable else own_name or role
         yield Share(
             name,

@@ -2,8 +2,7 @@
 
 from __future__ import annotations
 
-from ingressctl.api.kserve import inferenceservices
-from ingressctl.api.refs import Ref
+from ingressctl.core import backends
 from ingressctl.core.model import Role, Service
 from ingressctl.core.snapshot import Reader
 from ingressctl.plan.explain.walker import Edge
@@ -25,14 +24,7 @@ def find(edge: Edge, reader: Reader) -> Role:
 
 
 def _find_in_model(target: Service, reader: Reader) -> Role:
-    name, _, component = target.name.rpartition("-")
-    if component in _COMPONENT_ROLES:
-        is_model = reader.exists(Ref(*inferenceservices.KIND, target.namespace, name))
-        return _COMPONENT_ROLES[component] if is_model else "stable"
-    while name := name.rpartition("-")[0]:  # a canary's Service is MODEL-CANARY-predictor
-        obj = reader.get(Ref(*inferenceservices.KIND, target.namespace, name))
-        if obj and (model := inferenceservices.parse_lenient(obj)):
-            is_canary = target.name in map(model.canary_name, model.canaries)
-            if is_canary and target.name != model.object_name("predictor"):
-                return "canary"
-    return "stable"
+    found = backends.identify(target.ref, reader)
+    if found is None:
+        return "stable"
+    return "canary" if found.role == "canary" else _COMPONENT_ROLES.get(found.component, "stable")

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from contextlib import suppress
 from typing import TYPE_CHECKING
@@ -13,7 +12,7 @@ from ingressctl.api.kserve import configmaps, inferencegraphs, inferenceservices
 from ingressctl.api.kserve.inferencegraphs import KIND, Fallback, Spec, Step
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, annotations_of, labels_of, ref_of
-from ingressctl.core import naming
+from ingressctl.core import backends, naming
 from ingressctl.core.deferred import DeferredModule
 from ingressctl.core.kinds import KNATIVE_SERVICE
 from ingressctl.core.model import Service
@@ -37,7 +36,6 @@ if TYPE_CHECKING:
 else:
     targets = DeferredModule("ingressctl.sources.kserve.inferencegraph.targets")
 
-_REVISION = re.compile(r"-\d{5}(-private)?$")
 _KSERVE_STEP_FIELDS = (
     "name nodeName serviceName serviceUrl data mapPredictionsToInstances weight "
     "condition dependency"
@@ -88,7 +86,7 @@ def find_by_host(host: str, snapshot: Snapshot, settings: Settings) -> Raw | Non
 
 def strip_revision(service: Service) -> Service:
     """Map a revision's Service to the Service of its Knative Service."""
-    return Service(service.namespace, _REVISION.sub("", service.name))
+    return Service(service.namespace, backends.strip_revision(service.name))
 
 
 def resolve(

@@ -9,6 +9,7 @@ from ingressctl.api.knative.admission import defaulting
 from ingressctl.api.kserve import inferenceservices
 from ingressctl.api.kserve.configmaps import ConfigError
 from ingressctl.api.refs import Raw, Ref, controller_ref
+from ingressctl.core import backends
 from ingressctl.core.kinds import KNATIVE_REVISION, KNATIVE_SERVICE
 from ingressctl.core.model import Service, WeightedBackend
 from ingressctl.core.provider import get_traits
@@ -42,13 +43,14 @@ def get_revision_timeout(split: WeightedBackend, route: Ref, reader: Reader) -> 
         return None
     spec = _find_revision_spec(split.target, route, reader)
     limits = [_read_timeout(spec, f"revision {split.target.name}", reader)]
-    # A revision is named SERVICE-COMPONENT-NUMBER.
-    service, _, component = split.target.name.rpartition("-")[0].rpartition("-")
-    namespace, predictor = split.target.namespace, f"{service}-predictor"
-    if component in CALLERS and reader.exists(Ref(*inferenceservices.KIND, namespace, service)):
-        called = reader.get(Ref(*KNATIVE_SERVICE, namespace, predictor))
+    found = backends.identify(split.target.ref, reader)
+    caller = reader.get(found.owner) if found and found.component in CALLERS else None
+    if found and caller and (service := inferenceservices.parse_lenient(caller)):
+        predictor = service.object_name("predictor")
+        called = reader.get(Ref(*KNATIVE_SERVICE, service.namespace, predictor))
         if spec := get_mapping(called, "spec", "template", "spec"):
-            limits.append(_read_timeout(spec, f"{predictor}, which the {component} calls", reader))
+            where = f"{predictor}, which the {found.component} calls"
+            limits.append(_read_timeout(spec, where, reader))
     return min(limits, key=lambda limit: limit.seconds or 0.0)
 
 

@@ -11,6 +11,7 @@ from ingressctl.api.kserve import inferenceservices, rollouts
 from ingressctl.api.kserve.inferenceservices import OPTIONAL_COMPONENTS
 from ingressctl.api.records import Record, replace
 from ingressctl.api.refs import Raw, Ref, annotations_of, owner_of, ref_of, uid_of
+from ingressctl.core import backends
 from ingressctl.core.access import policy
 from ingressctl.core.kinds import AUTHORIZATION_POLICY
 from ingressctl.core.model import Service, Target
@@ -216,8 +217,8 @@ def _reaches_predictor(service: Raw, shares: list[tuple[Target, float]]) -> bool
     if not any(get_mapping(service, "spec", name) for name in OPTIONAL_COMPONENTS):
         return True
     names = [target.name if isinstance(target, Service) else "" for target, _ in shares]
-    suffixes = (name.removeprefix(ref_of(service).name) for name in names)
-    return bool(names) and all("-predictor" in suffix for suffix in suffixes)
+    found = (backends.identify_own(service, name) for name in names)
+    return bool(names) and all(item and item.component == "predictor" for item in found)
 
 
 def _demands_credentials(guard: Raw) -> bool:

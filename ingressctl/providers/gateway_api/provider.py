@@ -43,6 +43,7 @@ from ingressctl.providers.gateway_api import (
     meter,
     overflow,
     read,
+    refusals,
     status,
 )
 from ingressctl.providers.gateway_api.envoy_gateway import (
@@ -140,6 +141,7 @@ def _adapt_to_gateways(route: Route, reader: Reader, findings: list[Finding]) ->
     for adapt in (
         _check_precedence,
         _drop_sticky_rules,
+        refusals.adapt,
         cors.drop_if_unsupported,
         https_redirect.apply,
         _arrange_rules,

@@ -37,6 +37,12 @@ def format_node_path(name: str) -> str:
     return f"spec.nodes.{name}" if _PLAIN.fullmatch(name) else f"spec.nodes[{name}]"
 
 
+def format_path(keys: tuple[str | int, ...]) -> str:
+    """Return the field path of a step or fallback, given the keys that lead to it."""
+    _, _, node, _, index, *rest = keys
+    return ".".join((f"{format_node_path(str(node))}.steps[{index}]", *map(str, rest)))
+
+
 def iter_nodes(spec: Spec) -> Iterator[tuple[str, Node]]:
     """Yield the nodes sorted by name."""
     yield from sorted(spec.nodes.items())

@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from ingressctl.api.formats.mappings import get_list, get_mapping
-from ingressctl.api.kserve import inferenceservices
+from ingressctl.api import calls
+from ingressctl.api.formats.mappings import get_list, get_mapping, get_text
 from ingressctl.api.records import Record, replace
 from ingressctl.api.refs import Ref
 from ingressctl.core.installed import find_traits
@@ -16,8 +16,8 @@ from ingressctl.core.snapshot import Reader
 from ingressctl.finding_codes import codes
 from ingressctl.plan.checks import knative_services
 from ingressctl.plan.explain.walker import Edge, Step
-from ingressctl.plan.routing import activator_path, connection_ends, pod_templates
-from ingressctl.plan.routing.gateway_topology import GatewayTopology
+from ingressctl.plan.routing import activator_path, component_calls, connection_ends, pod_templates
+from ingressctl.plan.routing.gateway_topology import MESH, GatewayTopology
 from ingressctl.providers.gateway_api import implementations
 from ingressctl.providers.istio import mesh
 
@@ -57,7 +57,9 @@ class Outages:
         if not self._has_policies:
             return None
         if (key := (step.table.provider, step.request.entry, target, port)) not in self._found:
-            self._found[key] = _check_path(self._find_client(step), service, port, self._reader)
+            client = self._find_client(step)
+            reached = _check_path(client, service, port, self._reader)
+            self._found[key] = _select_worst(reached, self._check_call(target))
         return self._found[key]
 
     def find_at_gateway(self, step: Step) -> Outage | None:
@@ -81,6 +83,24 @@ class Outages:
         )
         reason = f"{names} may block connections to {client.name}"
         return Outage(verdict.policies[0], reason, finding, is_certain=False)
+
+    def _check_call(self, backend: Service) -> Outage | None:
+        """Return the outage of the call with which a transformer or an explainer goes on."""
+        reader, call = self._reader, component_calls.find(backend, self._reader)
+        if call is None or knative_services.find_revision_owner(backend.ref, reader.snapshot):
+            return None
+        request = component_calls.build_request(call, "/", self._topology)
+        called = calls.parse_host(request.bare_host, backend.namespace)
+        # A call that passes a gateway is traced by itself, with the gateway as the client.
+        if request.entry != MESH or called is None:
+            return None
+        alias = get_text(reader.get(called), "spec", "externalName")
+        called = calls.parse_host(alias, called.namespace) or called
+        if not reader.exists(called):
+            return None
+        pods, _ = connection_ends.list_servers(backend.ref, 0, reader)[0]
+        client = connection_ends.Client(f"the {call.component}", pods)
+        return _check_connection(client, called, request.port or _HTTP_PORTS[0], reader)
 
     def _find_client(self, step: Step) -> connection_ends.Client:
         provider, entry, reader = step.table.provider, step.request.entry, self._reader
@@ -125,7 +145,7 @@ def _check_path(
 ) -> Outage | None:
     direct = _check_connection(client, service, port, reader)
     if not knative_services.find_revision_owner(service, reader.snapshot):
-        return _select_worst(direct, _check_transformer(service, reader))
+        return direct
     # Knative switches between both paths with the load. It starts with the activator's.
     buffered = _check_connection(connection_ends.find_activator(reader), service, port, reader)
     if activator_path.is_always_in_path(service, reader):
@@ -139,20 +159,6 @@ def _check_path(
 
 def _select_worst(*outages: Outage | None) -> Outage | None:
     return min(filter(None, outages), key=lambda item: not item.is_certain, default=None)
-
-
-def _check_transformer(service: Ref, reader: Reader) -> Outage | None:
-    """A transformer or an explainer passes each request on to the predictor."""
-    model, _, component = service.name.rpartition("-")
-    predictor = service._replace(name=f"{model}-predictor")
-    is_model = reader.exists(Ref(*inferenceservices.KIND, service.namespace, model))
-    is_caller = is_model and component in inferenceservices.OPTIONAL_COMPONENTS
-    if not (is_caller and reader.exists(predictor)):
-        return None
-    pods, _ = connection_ends.list_servers(service, 0, reader)[0]
-    return _check_connection(
-        connection_ends.Client(f"the {component}", pods), predictor, 80, reader
-    )
 
 
 def _is_tunneled(

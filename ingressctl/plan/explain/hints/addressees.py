@@ -9,6 +9,7 @@ from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.formats.spelling import build_word_pattern
 from ingressctl.api.kserve import configmaps, inferencegraphs, inferenceservices
 from ingressctl.api.refs import Raw, Ref, controller_of, ref_of
+from ingressctl.core import backends
 from ingressctl.core.kinds import KNATIVE_SERVICE
 from ingressctl.core.snapshot import Snapshot
 from ingressctl.core.table import Hop, Request
@@ -97,10 +98,9 @@ def find_component(leaf: Leaf, service: Ref, snapshot: Snapshot) -> str:
     """Return the component of an InferenceService at the end of a path, or "" if it is unknown."""
     if (target := leaf.service) is None:
         return ""
-    owner = knative_services.find_revision_owner(target.ref, snapshot)
-    name = ref_of(owner).name if owner else target.name
-    component = name.removeprefix(service.name).rpartition("-")[2]
-    return component if component in inferenceservices.COMPONENTS else ""
+    obj = snapshot.get(service)
+    found = backends.identify_own(obj, target.name) if obj else None
+    return found.component if found else ""
 
 
 def is_standard(obj: Raw) -> bool:

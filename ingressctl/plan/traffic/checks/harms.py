@@ -2,17 +2,15 @@
 
 from __future__ import annotations
 
-import re
 from collections import Counter
 from collections.abc import Iterator, Mapping
 
 from ingressctl.api.annotations import keys
-from ingressctl.api.formats.mappings import get_mapping, get_text, list_items
-from ingressctl.api.formats.spelling import build_word_pattern
+from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.kserve import inferenceservices
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, annotations_of
-from ingressctl.core import naming, presence
+from ingressctl.core import backends, naming, presence
 from ingressctl.core.kinds import GATEWAY, HTTP_ROUTE, ISTIO_GATEWAY, VIRTUAL_SERVICE
 from ingressctl.core.results.outcome import Finding
 from ingressctl.finding_codes import codes
@@ -126,7 +124,13 @@ def _ends_canary(change: TrafficChange, before: RoutingState, after: RoutingStat
     if new is None:
         return False
     tags = _list_canaries(old) - _list_canaries(new)
-    return _is_tag_header_lost(change, tags, old, new) or _is_tag_host_lost(change, tags, new)
+    if old and (found := backends.identify_host(old, change.host, before.reader)).variant:
+        is_previous = found.role == "tag" and found.variant == inferenceservices.PREVIOUS_TAG
+        if found.variant in tags or (
+            is_previous and found.component not in _list_split_components(new)
+        ):
+            return True
+    return _is_tag_header_lost(change, tags, old, new)
 
 
 def _is_tag_header_lost(change: TrafficChange, tags: set[str], old: Raw | None, new: Raw) -> bool:
@@ -137,33 +141,10 @@ def _is_tag_header_lost(change: TrafficChange, tags: set[str], old: Raw | None, 
     return any(change.list_matched_headers(tag) for tag in tags)
 
 
-def _is_tag_host_lost(change: TrafficChange, tags: set[str], new: Raw) -> bool:
-    name = change.owner.name
-    # The namespace or the domain may also contain a component's name.
-    split = (
-        form
-        for component in _list_split_components(new)
-        for form in (f"prev-{name}-{component}", f"{name}-{component}-prev")
-    )
-    if not any(_has_word(change.host, form) for form in split):
-        tags = tags | {inferenceservices.PREVIOUS_TAG}
-    # A template can put the tag on either side of the name, as in v2-iris-predictor.
-    forms = (
-        form
-        for tag in tags
-        for form in (f"{tag}-{name}", f"{name}-{tag}-predictor", f"{name}-predictor-{tag}")
-    )
-    return any(_has_word(change.host, form) for form in forms)
-
-
-def _has_word(host: str, word: str) -> bool:
-    """The substring test avoids compiling a pattern for each service."""
-    return word in host and re.search(build_word_pattern(word), host) is not None
-
-
-def _list_canaries(service: Raw | None) -> set[str]:
-    canaries = list_items(get_mapping(service, "spec"), "canary")
-    return {get_text(canary, "predictor", "name") for canary in canaries}
+def _list_canaries(obj: Raw | None) -> set[str]:
+    """Return the tags that come and go with releases. A promoted canary keeps its own."""
+    service = inferenceservices.parse_lenient(obj) if obj else None
+    return set(service.list_variant_names() if service else ())
 
 
 def _list_split_components(service: Raw | None) -> set[str]:

@@ -6,13 +6,14 @@ from collections.abc import Iterator
 from itertools import islice
 from typing import TYPE_CHECKING
 
-from ingressctl.api import limits
+from ingressctl.api import calls, limits
 from ingressctl.api.access import settings
+from ingressctl.api.admission.graphs import locations
 from ingressctl.api.kserve import inferencegraphs, inferenceservices
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, format_annotation_path, ref_of
 from ingressctl.api.switches import Switch
-from ingressctl.core import remedies
+from ingressctl.core import backends, remedies
 from ingressctl.core.access import policy
 from ingressctl.core.deferred import DeferredModule
 from ingressctl.core.results.outcome import Finding
@@ -23,7 +24,7 @@ from ingressctl.finding_codes import codes
 from ingressctl.sources.kserve.checks.context import KServeContext
 
 if TYPE_CHECKING:
-    from ingressctl.extensions.graph_privacy import callees, publication
+    from ingressctl.extensions.graph_privacy import publication
     from ingressctl.sources.kserve.inferencegraph import privacy
 else:
     callees = DeferredModule("ingressctl.extensions.graph_privacy.callees")
@@ -79,13 +80,12 @@ def _check_graph(graph: Raw, reader: Reader) -> Iterator[Finding]:
     if publication.is_decided(graph, reader) or privacy.find_visibility(graph, reader).is_private:
         return
     ref = ref_of(graph)
-    calls = {} if limits.find_violation(graph) else callees.list_calls(graph)
-    protected: dict[str, Ref] = {}
-    for call, path in calls.items():
-        for callee in callees.resolve(call, reader):
-            if policy.requires_credentials(callee.obj):
-                protected.setdefault(path, ref_of(callee.obj))
-    for path, target in protected.items():
+    protected: dict[Ref, str] = {}
+    for call in () if limits.find_violation(graph) else calls.list_calls(graph):
+        for callee in backends.iter_identities(call.target, reader) if call.target else ():
+            if policy.requires_credentials(reader.get(callee.owner) or {}):
+                protected.setdefault(callee.owner, locations.format_path(call.field))
+    for target, path in protected.items():
         code = codes.GRAPH_CALLS_PROTECTED_SERVICE
         remedy = remedies.offer(
             reader.settings.controller, remedies.REQUIRE_CREDENTIALS, "make the graph cluster-local"

@@ -7,13 +7,16 @@ from collections.abc import Iterator
 from ingressctl.api.kserve import configmaps
 from ingressctl.api.kserve.inferenceservices import InferenceService
 from ingressctl.api.kserve.releases import Feature
+from ingressctl.api.refs import Ref
 from ingressctl.api.switches import Switch
+from ingressctl.core import backends, callers
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader
 from ingressctl.finding_codes import codes
 from ingressctl.sources.kserve.checks.context import KServeContext
 from ingressctl.sources.kserve.inferenceservice.alias import in_cluster
 from ingressctl.sources.kserve.inferenceservice.workloads import split_bypass
+from ingressctl.sources.kserve.inferenceservice.workloads.split_bypass import Bypass
 
 
 def check(context: KServeContext) -> Iterator[Finding]:
@@ -53,5 +56,26 @@ def _check_callers(service: InferenceService, reader: Reader) -> Iterator[Findin
     for bypass in split_bypass.find_bypasses(service, reader):
         if is_reported or bypass.caller == split_bypass.TRANSFORMER:
             yield bypass.to_finding(service)
+    if is_reported:
+        yield from (item.to_finding(service) for item in _find_own_routes(service, reader))
     if is_reported and split_bypass.is_explainer_stable(service, reader):
         yield Finding.of(codes.EXPLAINER_SKIPS_CANARY, service.ref, path="spec.explainer")
+
+
+def _find_own_routes(service: InferenceService, reader: Reader) -> Iterator[Bypass]:
+    """Yield the user's routes that lead to the stable predictor, and to none of the canaries."""
+    routes: dict[Ref, set[str]] = {}
+    for call in callers.list_route_calls(service.ref, reader):
+        found = backends.identify_call(call, reader)
+        if found and found.component == "predictor":
+            routes.setdefault(call.ref, set()).add(found.role)
+    for ref in (ref for ref, roles in routes.items() if roles == {"component"}):
+        yield Bypass(str(ref), _describe_route_remedy(service, reader), ref)
+
+
+def _describe_route_remedy(service: InferenceService, reader: Reader) -> str:
+    gateway = in_cluster.select(service, reader).gateway
+    if gateway is None:
+        return split_bypass.describe_remedy(service, reader)
+    alias = in_cluster.list_alias_hosts(service, reader)[0].name
+    return f"have the route forward to {gateway.service}, and rewrite the Host header to {alias}"

@@ -5,35 +5,32 @@ KServe keeps such an argument, and only adds its own if there is none.
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterator
 from urllib.parse import urlsplit
 
+from ingressctl.api import calls
+from ingressctl.api.calls import Call
 from ingressctl.api.formats.mappings import get_text
-from ingressctl.api.kserve.inferenceservices import KIND, Component, InferenceService
+from ingressctl.api.kserve.inferenceservices import KIND, InferenceService
 from ingressctl.api.refs import Ref
-from ingressctl.core import naming
-from ingressctl.core.kinds import KNATIVE_SERVICE, SERVICE
+from ingressctl.core import backends, naming
+from ingressctl.core.kinds import KNATIVE_SERVICE
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.routing import mesh_proxies
 from ingressctl.finding_codes import codes
 from ingressctl.sources.kserve.checks.context import KServeContext
 from ingressctl.sources.kserve.inferenceservice.alias import alias_policies
 
-_ARGUMENT = re.compile(r"--predictor_host[= ]+(?:https?://)?([\w.-]+)(?::(\d+))?(?![^\s/])")
-_COMPONENT_NAME = re.compile(r"(.+)-predictor(?:-default)?")
-
 
 def check(context: KServeContext) -> Iterator[Finding]:
     """Report a host that leads back to the caller, or to a Service or port that is missing."""
     for service in context.services:
-        for name, component in service.components:
-            if name == "predictor" or not (found := _ARGUMENT.findall(_join_arguments(component))):
+        for call in calls.list_calls(service.raw):
+            name, host, port = call.kind, call.host, call.port
+            if not host or "$" in host:  # a variable's value is unknown
                 continue
-            host, port = found[-1]
-            problem = _find_problem(host.lower(), int(port or 0), name, service, context)
-            may_work = False
-            if not problem and _is_bare_knative_host(host.lower(), service, context):
+            problem, may_work = _find_problem(call, service, context), False
+            if not problem and _is_bare_gateway_host(call, context):
                 problem = "lacks the namespace, so without a sidecar the local gateway returns 404"
                 may_work = _may_have_sidecar(service, name, context)
             if problem:
@@ -44,8 +41,16 @@ def check(context: KServeContext) -> Iterator[Finding]:
                     component=name,
                     host=f"{host}:{port}" if port else host,
                     problem=problem,
-                    right=f"{service.object_name('predictor')}.{service.namespace}",
+                    right=_suggest_host(call, service, context),
                 ).lower_if(may_work)
+
+
+def _suggest_host(call: Call, service: InferenceService, context: KServeContext) -> str:
+    """Keep a caller of the alias there, or it would stop reaching the canaries."""
+    found = backends.identify_call(call, context.reader)
+    if found and found.role == "alias":
+        return f"{found.service}.{found.owner.namespace}"
+    return f"{service.object_name('predictor')}.{service.namespace}"
 
 
 def _may_have_sidecar(service: InferenceService, component: str, context: KServeContext) -> bool:
@@ -55,38 +60,39 @@ def _may_have_sidecar(service: InferenceService, component: str, context: KServe
     return is_in_istio or mesh_proxies.has_other_sidecar(namespace, *pods)
 
 
-def _is_bare_knative_host(host: str, service: InferenceService, context: KServeContext) -> bool:
-    """DNS completes a bare name, but the Host header stays bare, and no Knative route has that."""
-    if context.snapshot.get(Ref(*KNATIVE_SERVICE, service.namespace, host)):
+def _is_bare_gateway_host(call: Call, context: KServeContext) -> bool:
+    """DNS completes a bare name, but the Host header stays bare, and no route has that."""
+    if call.target is None or "." in call.host:
+        return False
+    if context.snapshot.get(Ref(*KNATIVE_SERVICE, *call.target[2:])) or _is_alias(call, context):
         return True
-    other = context.snapshot.get(Ref(*KIND, service.namespace, host))
+    other = context.snapshot.get(Ref(*KIND, *call.target[2:]))
     return get_text(other, "status", "deploymentMode") in ("Knative", "Serverless")
 
 
-def _join_arguments(component: Component) -> str:
-    container = (component.containers or [{}])[0]
-    return " ".join(map(str, (*(container.get("command") or ()), *(container.get("args") or ()))))
+def _is_alias(call: Call, context: KServeContext) -> bool:
+    found = backends.identify_call(call, context.reader)
+    return found is not None and found.role == "alias"
 
 
-def _find_problem(
-    host: str, port: int, caller: str, service: InferenceService, context: KServeContext
-) -> str:
-    if host in _list_own_hosts(caller, service, context):
-        return f"leads back to the {caller} itself, so every request loops"
-    if host in ("localhost", "127.0.0.1"):
+def _find_problem(call: Call, service: InferenceService, context: KServeContext) -> str:
+    target, port = call.target, call.port
+    if call.host in _list_own_hosts(call.kind, service, context):
+        return f"leads back to the {call.kind} itself, so every request loops"
+    if call.host in ("localhost", "127.0.0.1"):
         return "is its own pod, but the predictor runs in another"
-    bare = host.removesuffix(f".{context.settings.cluster_domain}").removesuffix(".svc")
-    name, _, namespace = bare.partition(".")
-    namespace = namespace or service.namespace
-    if stored := context.snapshot.get(Ref(*SERVICE, namespace, name)):
+    if target is None:
+        return ""
+    if _is_alias(call, context):
+        return "has a port that the local gateway does not serve" if port not in (0, 80) else ""
+    if stored := context.snapshot.get(target):
         ports = [item.get("port") for item in (stored.get("spec") or {}).get("ports") or ()]
-        return (
-            f"has a port that Service {name} lacks" if port and ports and port not in ports else ""
-        )
-    if context.snapshot.get(Ref(*KNATIVE_SERVICE, namespace, name)):
+        is_missing = port and ports and port not in ports
+        return f"has a port that Service {target.name} lacks" if is_missing else ""
+    if context.snapshot.get(Ref(*KNATIVE_SERVICE, *target[2:])):
         return "has a port that Knative does not serve" if port not in (0, 80, 443) else ""
-    match = _COMPONENT_NAME.fullmatch(name)
-    owner = context.steps.get(Ref(*KIND, namespace, match[1])) if match else None
+    found = backends.identify(target, context.reader)
+    owner = context.steps.get(found.owner) if found and found.is_predictor else None
     return "names a Service that does not exist" if owner and owner.outcome.children else ""
 
 

@@ -12,6 +12,7 @@ import json
 from typing import Any
 
 from ingressctl.api.annotations import keys
+from ingressctl.api.calls import GRAPH_FILE
 from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.refs import Raw, annotations_of
 from ingressctl.core.kinds import CONFIG_MAP, DEPLOYMENT, KNATIVE_SERVICE
@@ -37,7 +38,7 @@ def build_annotations(scope: GraphScope) -> dict[str, str]:
         scope.build_ref(DEPLOYMENT if scope.is_standard else KNATIVE_SERVICE)
     )
     checksum = _compute_checksum(graph_json.serialize(scope.spec, None))
-    mounted = (stored.get("data") or {}).get(router_pod.GRAPH_FILE)
+    mounted = (stored.get("data") or {}).get(GRAPH_FILE)
     is_edited = (
         CHECKSUM in annotations_of(stored)
         or read_checksum(workload) is not None

@@ -13,6 +13,7 @@ from typing import Any
 
 import msgspec
 
+from ingressctl.api.calls import GRAPH_FLAG
 from ingressctl.api.formats import quantities
 from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.kserve.inferencegraphs import Spec
@@ -22,7 +23,6 @@ _ESCAPED = str.maketrans(
     {character: f"\\u{ord(character):04x}" for character in ("<", ">", "&", "\u2028", "\u2029")}
 )
 _OMITEMPTY_FIELDS = frozenset({"steps", "tolerations", "nodeSelector", "scaleMetric"})
-FLAG = "--graph-json"
 
 
 def serialize(spec: Spec, stored: Raw | None) -> str:
@@ -71,6 +71,6 @@ def get_stored_argument(stored: Raw | None) -> str:
     """Return the --graph-json value of a stored Deployment or Knative Service."""
     containers = get_mapping(stored, "spec", "template", "spec").get("containers")
     match containers[0].get("args") if containers else None:
-        case [flag, text, *_] if flag == FLAG:
+        case [flag, text, *_] if flag == GRAPH_FLAG:
             return str(text)
     return ""

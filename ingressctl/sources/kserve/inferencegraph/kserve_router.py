@@ -9,17 +9,15 @@ from __future__ import annotations
 import hashlib
 from typing import NamedTuple
 
-import msgspec
-
-from ingressctl.api.admission.graphs import locations
+from ingressctl.api import calls
 from ingressctl.api.formats import urls
 from ingressctl.api.formats.mappings import get_mapping
-from ingressctl.api.kserve import inferencegraphs, inferenceservices
+from ingressctl.api.kserve import inferenceservices
 from ingressctl.api.refs import Raw
 from ingressctl.core.kinds import DEPLOYMENT, KNATIVE_SERVICE
 from ingressctl.core.status import conditions, route_status, workload_progress
 from ingressctl.core.status.conditions import ConditionState
-from ingressctl.sources.kserve.inferencegraph import graph_json, router_status, status
+from ingressctl.sources.kserve.inferencegraph import router_status, status
 from ingressctl.sources.kserve.inferencegraph.scope import GraphScope
 
 _UPDATING = ConditionState(
@@ -55,27 +53,16 @@ def check(scope: GraphScope) -> RouterUpdate:
 
 def _find_moved_hosts(scope: GraphScope, router: Raw) -> set[str]:
     """Return the new hosts of the services that the router calls at another one."""
-    called, moved = _read_called_hosts(router), set()
-    for path, target in locations.iter_targets(scope.graph.spec):
-        if target.serviceUrl or not target.serviceName or path not in called:
+    called, moved = {call.field: call.host for call in calls.list_calls(router)}, set()
+    for call in calls.list_calls(scope.graph.raw):
+        if not (call.target and call.target.group_kind == inferenceservices.KIND):
             continue
-        service = scope.reader.get(scope.build_ref(inferenceservices.KIND, target.serviceName))
-        if service is None or _is_own_host(called[path], service):
+        service = scope.reader.get(call.target)
+        if service is None or call.field not in called or _is_own_host(called[call.field], service):
             continue
-        if (host := _get_address_host(service)) != called[path]:
+        if (host := _get_address_host(service)) != called[call.field]:
             moved.add(host)
     return moved
-
-
-def _read_called_hosts(router: Raw) -> dict[str, str]:
-    """Return the host that the router calls in each step, by the step's field path."""
-    try:
-        document = msgspec.json.decode(graph_json.get_stored_argument(router))
-    except (msgspec.DecodeError, RecursionError):
-        return {}
-    spec = inferencegraphs.parse_lenient({"spec": document})
-    targets = locations.iter_targets(spec) if spec else ()
-    return {path: urls.get_host(target.serviceUrl) for path, target in targets}
 
 
 def _is_own_host(host: str, service: Raw) -> bool:

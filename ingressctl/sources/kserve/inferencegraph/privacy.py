@@ -5,8 +5,6 @@ from __future__ import annotations
 from contextlib import suppress
 from datetime import datetime
 
-import msgspec
-
 from ingressctl.api.kserve.configmaps import ConfigError
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, ref_of, version_of
@@ -20,11 +18,11 @@ from ingressctl.core.source import cluster_local, privacy_signs
 from ingressctl.core.source.visibility import Visibility
 from ingressctl.core.status import conditions, route_status, workload_progress
 from ingressctl.extensions import enforceability
-from ingressctl.extensions.graph_privacy import callees, publication, record, restrictions
+from ingressctl.extensions.graph_privacy import publication, record, restrictions
 from ingressctl.extensions.graph_privacy.restrictions import Restriction
 from ingressctl.finding_codes import codes
 from ingressctl.sources.kserve.common import configuration, knative_exposure, private_hosts
-from ingressctl.sources.kserve.inferencegraph import graph_json, takeover
+from ingressctl.sources.kserve.inferencegraph import takeover
 
 _REQUEUE_SECONDS = 1.0
 
@@ -72,7 +70,7 @@ def report(graph: Raw, outcome: Outcome, reader: Reader, now: datetime) -> Outco
         return outcome
     tolerated = publication.decide(graph, reader).tolerated
     calls = list(restrictions.find_by_call(graph, reader))
-    current = callees.list_calls(graph) if calls else {}
+    current = record.list_targets(graph) if calls else []
     former = {call for call in calls if call not in current}
     if former and _has_forgotten(former, graph, outcome.status, reader, now):
         calls = [call for call in calls if call not in former]
@@ -115,7 +113,7 @@ def _can_close(graph: Raw, reader: Reader) -> bool:
 
 
 def _has_forgotten(
-    former: set[callees.Call], graph: Raw, status: Raw, reader: Reader, now: datetime
+    former: set[record.Target], graph: Raw, status: Raw, reader: Reader, now: datetime
 ) -> bool:
     """Return whether no running router makes these calls any more, given the new status."""
     kind = KNATIVE_SERVICE if privacy_signs.is_in_knative_mode(graph, reader) else DEPLOYMENT
@@ -129,7 +127,4 @@ def _has_forgotten(
     if waits.wait_for_settling(workload_progress.get_finish_time(router), reader, now):
         return False
     # Beside KServe, Ready does not show whether KServe has copied the spec to the router yet.
-    with suppress(msgspec.DecodeError, RecursionError):
-        spec = msgspec.json.decode(graph_json.get_stored_argument(router))
-        return former.isdisjoint(callees.list_calls({**graph, "spec": spec}))
-    return True
+    return former.isdisjoint(record.list_targets(router))

@@ -7,6 +7,8 @@ from collections.abc import Mapping
 from typing import Any
 
 from ingressctl.api import dns
+from ingressctl.api.calls import GRAPH_FILE, GRAPH_FLAG
+from ingressctl.api.containers import HEADERS_VARIABLE
 from ingressctl.api.formats import quantities
 from ingressctl.api.formats.mappings import get_mapping, omit_empty
 from ingressctl.api.kserve.configmaps import RouterConfig
@@ -19,8 +21,6 @@ from ingressctl.sources.kserve.inferencegraph.scope import GRAPH_LABEL, GraphSco
 
 PORT = 8080
 GRAPH_DIR = "/etc/ingressctl/graph"
-GRAPH_FILE = "graph.json"
-PROPAGATE_HEADERS_ENV = "PROPAGATE_HEADERS"
 _VOLUME = "graph"
 
 _PROBE = {
@@ -49,7 +49,7 @@ def build_container(scope: GraphScope, stored: Raw | None) -> dict[str, Any]:
     result["args"] = _build_args(scope, stored)
     headers = format_propagated_headers(scope.router, scope.reader)
     if headers is not None:  # the API server omits an empty value
-        result["env"] = [{"name": PROPAGATE_HEADERS_ENV, **({"value": headers} if headers else {})}]
+        result["env"] = [{"name": HEADERS_VARIABLE, **({"value": headers} if headers else {})}]
     if scope.mounts_graph:
         result["volumeMounts"] = [{"name": _VOLUME, "mountPath": GRAPH_DIR, "readOnly": True}]
     return {
@@ -109,7 +109,7 @@ def build_configmap(scope: GraphScope, annotations: Mapping[str, str]) -> Raw:
 
 def _build_args(scope: GraphScope, stored: Raw | None) -> list[str]:
     if not scope.mounts_graph:
-        return [graph_json.FLAG, graph_json.serialize(scope.spec, stored)]
+        return [GRAPH_FLAG, graph_json.serialize(scope.spec, stored)]
     args = ["--graph-file", f"{GRAPH_DIR}/{GRAPH_FILE}"]
     compat = scope.reader.settings.compat.text
     return args if compat == "better" else [*args, "--compat", compat]

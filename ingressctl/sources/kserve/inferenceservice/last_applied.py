@@ -16,6 +16,7 @@ from ingressctl.api.kserve.inferenceservices import (
     InferenceService,
 )
 from ingressctl.api.refs import Raw, owner_of, ref_of
+from ingressctl.core import backends
 from ingressctl.core.model import Route
 from ingressctl.core.snapshot import Reader
 from ingressctl.sources.kserve.common import claim_priority, configuration, deployment_modes
@@ -99,10 +100,8 @@ def _find_predictor_name(
 ) -> str | None:
     """Derive spec.predictor.name from the oldest Service, which serves until a rename is done."""
     services = (obj for obj in reader.owned(service.owner) if obj.get("kind") == "Service")
-    names = (
-        ref.name.removeprefix(service.name).removesuffix("-predictor").removeprefix("-")
-        for ref in map(ref_of, sorted(services, key=lambda obj: owner_of(obj).created))
-        if ref.name != service.name and ref.name.endswith("-predictor")
-    )
+    oldest_first = sorted(services, key=lambda obj: owner_of(obj).created)
+    found = (backends.identify_own(service.raw, ref_of(obj).name) for obj in oldest_first)
+    names = (item.variant for item in found if item and item.is_predictor)
     excluded = {canary["predictor"]["name"] for canary in canaries}
     return next((name for name in names if name not in excluded), None)

@@ -15,7 +15,7 @@ from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, version_of
 from ingressctl.api.switches import Switch
 from ingressctl.api.traffic import FULL_PERCENT
-from ingressctl.core import control_annotations
+from ingressctl.core import backends, control_annotations
 from ingressctl.core.kinds import KNATIVE_REVISION, KNATIVE_SERVICE
 from ingressctl.core.results.outcome import KEEP_ALL, Outcome, Patch
 from ingressctl.core.snapshot import Reader
@@ -62,8 +62,7 @@ def _rebuild_routes(scope: ServiceScope, outcome: Outcome) -> Outcome:
     if not any(_is_above(scope, item, lowered[item["name"]]) for item in stored):
         return outcome
 
-    # `stable` is one of the service's own Services, so its name is NAME[-PREDICTOR_NAME]-predictor.
-    stable_name = stable.removeprefix(service.name).removesuffix("-predictor").removeprefix("-")
+    stable_name = backends.get_variant(service.raw, stable)
     canaries = [item for name, item in lowered.items() if name != stable_name]
     status = {**service.status, "canaryStatuses": canaries}
     applied = last_applied.reconstruct(

@@ -12,7 +12,7 @@ from datetime import datetime
 from ingressctl.api.formats.mappings import list_items
 from ingressctl.api.kserve.inferenceservices import Canary
 from ingressctl.api.switches import Switch
-from ingressctl.core import waits
+from ingressctl.core import backends, waits
 from ingressctl.core.drift import managed_fields, workloads
 from ingressctl.core.kinds import DEPLOYMENT
 from ingressctl.core.status import stored_routes, workload_progress
@@ -43,7 +43,8 @@ def find_former_predictor(scope: ServiceScope) -> str:
 def find_routed_predictor(scope: ServiceScope) -> str:
     """Return the stable backend of the stored routes, which is the first one of a split."""
     stored = stored_routes.iter_backends(scope.service.raw, scope.reader)
-    predictors = [backend for backend in stored if backend.service.name.endswith("-predictor")]
+    found = ((item, backends.identify_own(scope.service.raw, item.service.name)) for item in stored)
+    predictors = [backend for backend, identity in found if identity and identity.is_predictor]
     weighted = [backend for backend in predictors if backend.weight is not None]
     return next((backend.service.name for backend in weighted or predictors), "")
 

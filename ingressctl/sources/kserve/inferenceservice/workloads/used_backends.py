@@ -148,8 +148,7 @@ def _is_progressing(caller: _RunningCaller, reader: Reader, now: datetime) -> bo
 
 
 def _is_canary(name: str, scope: ServiceScope) -> bool:
-    found = backends.identify_own(scope.service.raw, name)
-    return found is not None and found.variant in scope.stored_canaries
+    return backends.get_variant(scope.service.raw, name) in scope.stored_canaries
 
 
 def _list_running_callers(

@@ -53,6 +53,7 @@ KNATIVE_REVISION = ("serving.knative.dev", "Revision")
 KNATIVE_ROUTE = ("serving.knative.dev", "Route")
 KNATIVE_SERVICE = ("serving.knative.dev", "Service")
 KNATIVE_SERVING = ("operator.knative.dev", "KnativeServing")
+CERT_MANAGER_CERTIFICATE = ("cert-manager.io", "Certificate")
 
 CLUSTER_SERVING_RUNTIME = ("serving.kserve.io", "ClusterServingRuntime")
 CLUSTER_STORAGE_CONTAINER = ("serving.kserve.io", "ClusterStorageContainer")

@@ -23,6 +23,7 @@ from ingressctl.plan.installation import setup_detection
 from ingressctl.plan.manifests import overlay
 from ingressctl.plan.manifests.loader import Document
 from ingressctl.plan.preview import builder, redaction
+from ingressctl.plan.simulate import revision_history
 from ingressctl.reconcile.diff.sync_and_prune import is_routing
 from ingressctl.reconcile.registry import list_routing_kinds
 from ingressctl.sources import registry
@@ -85,7 +86,9 @@ def _iter_predicted_warnings(
     has_canary_traffic = any(_get_weights(edit.obj).values())
     if has_canary_traffic:
         yield from after.warnings
-    if request.action == "set" and not _get_weights(edit.obj):
+    # A manifest shows no revisions, so one that already has a canary may have two.
+    is_known = overlay.is_live(target.obj) or not any(revision_history.list_canaries(target.obj))
+    if request.action == "set" and is_known and not _get_weights(edit.obj):
         yield from _explain_revisions(target, edit)
 
 

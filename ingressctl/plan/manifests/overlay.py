@@ -21,6 +21,7 @@ from ingressctl.api.schemas import statuses
 from ingressctl.core.kinds import (
     ARGO_APPLICATION,
     ARGO_APPLICATION_SET,
+    CERT_MANAGER_CERTIFICATE,
     CONFIG_MAP,
     FLUX_KUSTOMIZATION,
     KNATIVE_SERVING,
@@ -42,6 +43,7 @@ SET_FLAG_ORIGIN = Origin("--set")
 """The origin of a ConfigMap changed by --set, which does not count as a duplicate."""
 
 _DEPLOYERS = (FLUX_KUSTOMIZATION, ARGO_APPLICATION, ARGO_APPLICATION_SET)
+_CHECKED_KINDS = (CERT_MANAGER_CERTIFICATE, KNATIVE_SERVING)
 _POLICY_SUFFIXES = ("Filter", "Middleware", "Plugin", "Policy")
 _MAX_KIND_NOTICES = 3
 """More ignored kinds than this, as in a rendered chart, share one notice."""
@@ -275,7 +277,7 @@ def report_unknown_kinds(documents: Iterable[Document]) -> Iterable[Diagnostic]:
     unknown: dict[tuple[str, str], list[Document]] = {}
     for document in documents:
         ref = ref_of(document.obj)
-        is_used = ref.group_kind in registry.ADMISSION or ref.group_kind == KNATIVE_SERVING
+        is_used = ref.group_kind in registry.ADMISSION or ref.group_kind in _CHECKED_KINDS
         is_followed = document.is_in_repository and ref.group_kind in _DEPLOYERS
         if not (kinds.is_known(ref.group_kind) or is_used or is_followed):
             unknown.setdefault((ref.group, ref.kind), []).append(document)

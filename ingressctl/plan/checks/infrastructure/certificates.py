@@ -16,7 +16,6 @@ from ingressctl.api.formats import certificates
 from ingressctl.api.kserve.configmaps import ConfigError
 from ingressctl.api.kserve.inferenceservices import TLS_ANNOTATION
 from ingressctl.api.refs import (
-    Kind,
     Raw,
     Ref,
     annotations_of,
@@ -25,7 +24,7 @@ from ingressctl.api.refs import (
     ref_of,
 )
 from ingressctl.core import naming
-from ingressctl.core.kinds import KNATIVE_SERVICE, SECRET
+from ingressctl.core.kinds import CERT_MANAGER_CERTIFICATE, KNATIVE_SERVICE, SECRET
 from ingressctl.core.model import GatewayRef, Route
 from ingressctl.core.provider import get_traits
 from ingressctl.core.results.outcome import Finding, Outcome
@@ -37,8 +36,6 @@ from ingressctl.finding_codes import codes
 from ingressctl.plan.checks.infrastructure import tls_listeners
 from ingressctl.plan.checks.infrastructure.tls_listeners import TlsListener
 from ingressctl.reconcile.resources import cache_filter
-
-CERT_MANAGER_CERTIFICATE: Kind = ("cert-manager.io", "Certificate")
 
 EXPIRY_WARNING = timedelta(days=14)
 """The chart's alert IngressctlCertificateExpiring has the same threshold."""

@@ -10,6 +10,7 @@ from ingressctl.api.kserve import configmaps
 from ingressctl.api.kserve.inferenceservices import TLS_ANNOTATION
 from ingressctl.api.refs import Raw, Ref, annotations_of, kind_of, ref_of
 from ingressctl.core.kinds import (
+    CERT_MANAGER_CERTIFICATE,
     GATEWAY,
     GATEWAY_CLASS,
     ISTIO_GATEWAY,
@@ -126,17 +127,26 @@ def _iter_istio_servers(gateway: Raw, snapshot: Snapshot) -> Iterator[TlsListene
             continue
         name = (server.get("tls") or {}).get("credentialName")
         hosts = tuple(str(host).rpartition("/")[2].lower() for host in server.get("hosts") or ())
-        namespace = _find_pod_namespace(gateway, snapshot) if name else ""
+        namespace = _find_pod_namespace(gateway, str(name), snapshot) if name else ""
         yield TlsListener(hosts, (_build_ref(namespace, name),) if name else ())
 
 
-def _find_pod_namespace(gateway: Raw, snapshot: Snapshot) -> str:
-    """Istio reads credentials from the namespace of the gateway's pods, not of the Gateway."""
+def _find_pod_namespace(gateway: Raw, secret: str, snapshot: Snapshot) -> str:
+    """Istio reads credentials from the namespace of the gateway's pods, not of the Gateway.
+
+    Without the Service of those pods, the only Secret or Certificate of that name shows it.
+    """
     selector = (get_spec(gateway).get("selector") or {}).items()
     namespaces = [
         ref_of(service).namespace
         for service in snapshot.list(SERVICE)
         if selector and selector <= (get_spec(service).get("selector") or {}).items()
     ]
+    if not namespaces:
+        issued = snapshot.list(CERT_MANAGER_CERTIFICATE)
+        holders = [obj for obj in issued if get_text(obj, "spec", "secretName") == secret]
+        holders += (obj for obj in snapshot.list(SECRET) if ref_of(obj).name == secret)
+        found = {ref_of(obj).namespace for obj in holders}
+        namespaces = list(found) if len(found) == 1 else []
     own = ref_of(gateway).namespace
     return namespaces[0] if namespaces and own not in namespaces else own

@@ -135,7 +135,7 @@ def _explain_routed(
         yield from unready_canaries.explain_stable(service, reader)
         if not ignored:
             yield from unready_canaries.explain_shares(service, backends)
-            yield from tag_components.explain_bypass(service, leaf, reader)
+            yield from tag_components.explain_bypass(service, leaf, backends, reader)
             yield from _explain_previous(service, request, leaf, reader)
         if wrong_name := model_names.explain(service, leaf, request, reader.snapshot):
             yield replace(wrong_name, fix=_USE_ONE_NAME) if is_split else wrong_name

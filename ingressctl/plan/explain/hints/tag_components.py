@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Container, Iterator, Sequence
 from contextlib import suppress
 
 from ingressctl.api.formats.mappings import get_mapping, list_items
@@ -93,8 +93,13 @@ def find_forwarding_remedy(service: InferenceService, reader: Reader) -> str:
     return ""
 
 
-def explain_bypass(service: InferenceService, leaf: Leaf, reader: Reader) -> Iterator[Hint]:
-    """Explain why a request without a tag never reaches a canary in Standard mode."""
+def explain_bypass(
+    service: InferenceService, leaf: Leaf, backends: Container[str], reader: Reader
+) -> Iterator[Hint]:
+    """Explain why a request without a tag never reaches a canary in Standard mode.
+
+    `backends` has the Services of all the request's branches, of which `leaf` is one.
+    """
     if not (service.canaries and addressees.is_standard(service.raw)):
         return
     component = addressees.find_component(leaf, service.ref, reader.snapshot)
@@ -102,6 +107,11 @@ def explain_bypass(service: InferenceService, leaf: Leaf, reader: Reader) -> Ite
         f"the {component} of {service.ref} calls the stable predictor, so this request never "
         "reaches a canary"
     )
+    if any(service.canary_name(canary) in backends for canary in service.canaries):
+        cause = (
+            f"the canary's share skips the {component} of {service.ref}, which calls only the "
+            "stable predictor"
+        )
     if component == "explainer":
         yield Hint(cause, "promote the canary to have its predictions explained")
     elif component == "transformer" and (remedy := _find_bypass_remedy(service, reader)):

@@ -81,7 +81,9 @@ def _check(
     step = context.steps.get(ref)
     mode = (step.outcome.status or {}).get("deploymentMode") if step else None
     if mode == "Standard":
-        or_knative = _offer_mode("Knative", ref, context)
+        # Knative mode has no spec.canary.
+        has_canary = get_spec(context.snapshot.get(ref) or {}).get("canary")
+        or_knative = "" if has_canary else _offer_mode("Knative", ref, context)
         yield from _check_knative_annotations(ref, scaled, or_knative)
         errors = _check_standard(scaled, or_knative)
     elif mode == "Knative" and not scaled.path.startswith("spec.canary"):

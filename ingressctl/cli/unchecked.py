@@ -57,6 +57,7 @@ def find(
         is_complete=_is_live(context),
         is_unknown=partial(_has_unknown_routes, after, context),
         is_picker_rule=partial(_is_picker_rule, context),
+        may_be_openshift_ai=not context.settings.controller.routes.has_providers,
         failing=_list_failing(context, result, steps),
     )
     # Collect the gaps of changed objects, then those of input that could not be compared.

@@ -253,7 +253,7 @@ _MATCH_FIELDS = frozenset(("conditions", "match", "matches"))
 _POD_FIELDS = frozenset(
     (
         *("affinity", "args", "command", "env", "envFrom", "image", "imagePullSecrets"),
-        *("maxReplicas", "nodeSelector", "resources", "storageUri", "tolerations"),
+        *("maxReplicas", "minReplicas", "nodeSelector", "resources", "storageUri", "tolerations"),
         *("volumeMounts", "volumes"),
     )
 )
@@ -300,6 +300,11 @@ def classify(leaf: Leaf, rules: FieldRules) -> Treatment:
 def is_attachment(leaf: Leaf, rules: FieldRules) -> bool:
     """Return whether the leaf decides what the object applies to."""
     return _covers(rules.attachment, leaf)
+
+
+def is_exposed_label(leaf: Leaf) -> bool:
+    """Return whether the leaf is the label that publishes a model on OpenShift AI, or a graph."""
+    return (get_metadata_key(leaf), leaf.value) == _OPENSHIFT_ROUTE_LABEL
 
 
 def is_match(leaf: Leaf) -> bool:

@@ -6,7 +6,7 @@ from collections.abc import Callable, Container, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from functools import cached_property
 
-from ingressctl.api.formats.mappings import get_mapping, get_text
+from ingressctl.api.formats.mappings import get_list, get_mapping, get_text
 from ingressctl.api.kserve import configmaps
 from ingressctl.api.records import Record
 from ingressctl.api.refs import Raw, Ref, controller_of, labels_of, ref_of
@@ -14,9 +14,12 @@ from ingressctl.core.kinds import (
     AUTHORIZATION_POLICY,
     CONFIG_MAP,
     DESTINATION_RULE,
+    HTTP_ROUTE,
+    INFERENCE_GRAPH,
     LLM_CONFIG,
     LLM_INFERENCE_SERVICE,
     REQUEST_AUTHENTICATION,
+    VIRTUAL_SERVICE,
 )
 from ingressctl.core.results.outcome import Origin
 from ingressctl.core.snapshot import Snapshot
@@ -116,6 +119,8 @@ class Accounting:
     """Returns whether a DestinationRule is that of an endpoint picker in a snapshot."""
     failing: Container[Ref] = ()
     """The objects that fail to reconcile before the change, and that it does not repair."""
+    may_be_openshift_ai: bool = True
+    """Whether a controller that is not simulated may publish a graph that is labeled exposed."""
 
     @cached_property
     def related(self) -> RelatedObjects:
@@ -153,7 +158,7 @@ class Accounting:
     def iter_shadowed_gaps(self, change: ObjectChange) -> Iterator[Gap]:
         """Yield the edit of a definition that another one overrides, if it could have mattered."""
         is_routing = folder_filter.defines_routing(change.after or {})
-        if _may_change_routes(change) and (is_routing or self.related.has(change.ref)):
+        if may_change_routes(change) and (is_routing or self.related.has(change.ref)):
             origins = (change.origin,) if change.origin else ()
             yield Gap(change.ref, SHADOWED, origins, (str(change.ref),))
 
@@ -163,7 +168,7 @@ class Accounting:
             is_unreported = change.ref in self.failing and change.ref not in self.lost
             return [str(change.ref)] if is_unreported else []
         is_edit = bool(change.before and change.after) and change.ref in self.failing
-        return [str(change.ref)] if is_edit and _may_change_routes(change) else []
+        return [str(change.ref)] if is_edit and may_change_routes(change) else []
 
     def _list_proxied_models(self, change: ObjectChange) -> list[str]:
         """Name the models whose rules in a proxy are edited, and the private ones that gain one."""
@@ -220,6 +225,8 @@ class Accounting:
         # Installing the platform cannot harm models that do not exist yet.
         if change.before is None and kind in _INSTALLER_KINDS and not self.related.has_models:
             return []
+        if change.ref.group_kind == AUTHORIZATION_POLICY and self._guards_other_hosts(change):
+            return []
         if change.ref.group_kind == DESTINATION_RULE and self._concerns_only_picker(change):
             rules = field_rules.PICKER_RULE
         found = _list_unchecked(change, rules or FieldRules())
@@ -230,8 +237,35 @@ class Accounting:
             return [kind] if found or is_added_or_deleted or is_edited else []
         if change.before is None and is_model(change.ref):
             found = [leaf for leaf in found if not self._is_usual_annotation(leaf, change.ref)]
+        if change.ref.group_kind == INFERENCE_GRAPH and not self.may_be_openshift_ai:
+            found = [leaf for leaf in found if not field_rules.is_exposed_label(leaf)]
         newer = newer_fields.list_changed(change.before, change.after)
         return [*(f"{format_field(leaf)} of {kind}" for leaf in found), *newer]
+
+    def _guards_other_hosts(self, change: ObjectChange) -> bool:
+        """Return whether a policy only denies requests for hosts that cannot lead to a model.
+
+        An ALLOW policy also denies whatever it does not name.
+        """
+        specs = [get_mapping(obj, "spec") for obj in (change.before, change.after) if obj]
+        if any(spec.get("action") not in ("DENY", "CUSTOM") for spec in specs):
+            return False
+        rules = [rule for spec in specs for rule in get_list(spec, "rules")]
+        targets = [target for rule in rules for target in get_list(rule, "to") or [{}]]
+        named = [get_list(get_mapping(target, "operation"), "hosts") for target in targets]
+        hosts = {str(host).lower().partition(":")[0] for found in named for host in found}
+        return all(named) and all(map(self._is_other_host, hosts))
+
+    def _is_other_host(self, host: str) -> bool:
+        """Return whether the files show a host's routes, and none of them leads to a model."""
+        routes = [
+            ref_of(obj)
+            for snapshot in (self.before, self.after)
+            for kind, field in ((VIRTUAL_SERVICE, "hosts"), (HTTP_ROUTE, "hostnames"))
+            for obj in snapshot.list(kind)
+            if host in get_list(obj.get("spec"), field)
+        ]
+        return "*" not in host and bool(routes) and not any(map(self.related.has, routes))
 
     def _is_usual_annotation(self, leaf: Leaf, model: Ref) -> bool:
         """Return whether an existing model has the annotation, so that a new one is alike."""
@@ -427,7 +461,7 @@ def _has_unchecked_spec(obj: Raw, rules: FieldRules) -> bool:
     return any(field_rules.classify(leaf, rules) == "unchecked" for leaf in found)
 
 
-def _may_change_routes(change: ObjectChange) -> bool:
+def may_change_routes(change: ObjectChange) -> bool:
     """Return whether an edit goes beyond the inert fields, and beyond what a model's pods run."""
     rules = get_rules(change.ref)
     changed = leaves.list_changed(change.before, change.after)

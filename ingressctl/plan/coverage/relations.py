@@ -95,7 +95,7 @@ class RelatedObjects:
     """The objects of several versions of a cluster that are related to any of its models."""
 
     def __init__(self, objects: Iterable[Raw]) -> None:
-        self._objects = [obj for obj in objects if can_route(ref_of(obj))]
+        self.objects = [obj for obj in objects if can_route(ref_of(obj))]
         self._related: dict[str, set[Ref]] = defaultdict(set)
         """The related objects by name."""
         self._dependencies: dict[str, set[Reference]] = defaultdict(set)
@@ -156,7 +156,7 @@ class RelatedObjects:
 
     def _search(self) -> None:
         """Add objects until a pass over the remaining ones finds no more."""
-        pending = [(obj, references.list_references(obj)) for obj in self._objects]
+        pending = [(obj, references.list_references(obj)) for obj in self.objects]
         while True:
             rest = []
             for obj, found in pending:

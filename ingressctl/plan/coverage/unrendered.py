@@ -5,13 +5,15 @@ from __future__ import annotations
 import re
 from collections import defaultdict
 from collections.abc import Callable, Iterator, Mapping, Sequence
-from itertools import zip_longest
+from itertools import chain, zip_longest
 from typing import Any, NamedTuple
 
 from ingressctl.api.formats.mappings import get_mapping
-from ingressctl.api.refs import Ref
+from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.core.results.outcome import Origin
+from ingressctl.plan.coverage import objects
 from ingressctl.plan.coverage.gaps import Cause, Gap
+from ingressctl.plan.coverage.objects import ObjectChange
 from ingressctl.plan.coverage.references import Reference
 from ingressctl.plan.coverage.relations import RelatedObjects, list_words
 from ingressctl.plan.manifests import values
@@ -22,6 +24,10 @@ CAUSES: Mapping[Form, Cause] = {
     "Chart": Cause(
         "ingressctl cannot render the chart {details}",
         "make it render with helm template, or review the change and accept it",
+    ),
+    "Plugin": Cause(
+        "the kustomize plugin {details} may deploy it, and ingressctl does not run plugins",
+        "build both versions with the plugin, and compare those",
     ),
     "Release": Cause(
         "the chart or some values of the Helm release {details} are not in the repository",
@@ -54,6 +60,17 @@ NOT_COMPARED = Cause(
     "pass the rendered manifests with another -f",
     is_minor=True,
 )
+
+_NAMED_AFTER_FILES = ("Plugin", "Template", "Unit", "Values")
+_SOURCE_KINDS = (
+    "Application",
+    "ApplicationSet",
+    "ConfigMap",
+    "HelmChart",
+    "HelmRelease",
+    "Kustomization",
+)
+"""These may deploy further objects, or supply their values."""
 
 # These texts are not valid YAML, so patterns find fields such as ``kind: HTTPRoute`` in them.
 _DEFINES_MODEL = re.compile(
@@ -106,6 +123,7 @@ def find_changes(
             group.old.remove(same)
         else:
             group.new.append(item)
+    _drop_renamed(list(groups.values()))
 
     # Pair the rest as edits. An item without a partner is added or deleted.
     changes: list[tuple[Unrendered, ...]] = []
@@ -120,14 +138,66 @@ def find_changes(
     return changes
 
 
+def _drop_renamed(groups: Sequence[_Unmatched]) -> None:
+    """Cancel out the items that are named after a file, and that differ only in file names."""
+    unmatched = {
+        _identify_content(item): (group, item)
+        for group in groups
+        for item in group.old
+        if item.form in _NAMED_AFTER_FILES
+    }
+    for group in groups:
+        for item in list(group.new):
+            if found := unmatched.pop(_identify_content(item), None):
+                former_group, former = found
+                former_group.old.remove(former)
+                group.new.remove(item)
+
+
+def _identify_content(item: Unrendered) -> tuple[object, ...]:
+    return item.form, *sorted(part.data for part in item.parts.values())
+
+
 def iter_gaps(changes: Sequence[tuple[Unrendered, ...]], related: RelatedObjects) -> Iterator[Gap]:
     """Yield the changes that may affect a model."""
     for versions in changes:
         item = versions[0]
-        if any(is_related(version, related) for version in versions):
+        is_relevant = any(is_related(version, related) for version in versions)
+        if is_relevant and _may_change_routes(versions, related):
             reason = next((version.reason for version in versions if version.reason), "")
             detail = f"{item.name}: {reason}" if reason else item.name
             yield Gap(get_ref(item), CAUSES[item.form], _list_changed(versions), (detail,))
+
+
+def _may_change_routes(versions: tuple[Unrendered, ...], related: RelatedObjects) -> bool:
+    """Return False if only files have moved, or manifests differ in what routes no model."""
+    if len(versions) == 1 or versions[0].form not in _NAMED_AFTER_FILES:
+        return True
+    (new_texts, new), (old_texts, old) = map(_split_parts, versions)
+    if sorted(old_texts) != sorted(new_texts):
+        return True
+    related = RelatedObjects(chain(related.objects, *old.values(), *new.values()))
+    for ref, scope in old.keys() | new.keys():
+        for before, after in zip_longest(old[ref, scope], new[ref, scope]):
+            if before == after or not (ref.kind in _SOURCE_KINDS or related.has(ref)):
+                continue
+            is_edit = before and after and ref.kind not in _SOURCE_KINDS
+            if not is_edit or objects.may_change_routes(ObjectChange(ref, before, after, None)):
+                return True
+    return False
+
+
+def _split_parts(item: Unrendered) -> tuple[list[bytes], dict[tuple[Ref, str], list[Raw]]]:
+    """Return the parts that are compared as text, and the objects in the others by their scope."""
+    texts = []
+    found: dict[tuple[Ref, str], list[Raw]] = defaultdict(list)
+    for part in item.parts.values():
+        if part.scope is None or (parsed := values.parse_objects(part.data)) is None:
+            texts.append(part.data)
+            continue
+        for obj in parsed:
+            found[ref_of(obj), part.scope].append(obj)
+    return texts, found
 
 
 def get_ref(item: Unrendered) -> Ref:

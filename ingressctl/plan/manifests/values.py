@@ -7,7 +7,7 @@ from contextlib import suppress
 from functools import lru_cache
 from typing import Any
 
-from ingressctl.api.formats.mappings import get_list, get_mapping
+from ingressctl.api.formats.mappings import get_list, get_mapping, get_text
 from ingressctl.api.refs import Raw
 from ingressctl.plan.manifests import encoding, yaml_parser
 
@@ -33,6 +33,19 @@ def parse_documents(data: bytes) -> tuple[Any, ...]:
 def parse_mapping(data: bytes | None) -> Raw:
     """Return a file's first document if it is a mapping, or else an empty one."""
     return get_mapping(next(iter(parse_documents(data or b"")), None))
+
+
+def parse_objects(data: bytes) -> list[Raw] | None:
+    """Return the objects of a file, or None if it is invalid or has anything else."""
+    try:
+        documents = [item.value for item in yaml_parser.load(encoding.to_utf8(data)) if item.value]
+    except yaml_parser.YamlError:
+        return None
+    is_plain = all(
+        get_text(item, "kind") and get_text(item, "metadata", "name") for item in documents
+    )
+    found = list(iter_objects(data))
+    return found if is_plain and found == documents else None
 
 
 def iter_objects(data: bytes) -> Iterator[Raw]:

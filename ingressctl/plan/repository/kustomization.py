@@ -11,12 +11,20 @@ import json
 import os.path
 import re
 from collections.abc import Iterator, Sequence
+from contextlib import suppress
 from dataclasses import dataclass, field
 from functools import lru_cache
 from typing import Any, NamedTuple
 
 from ingressctl.api.formats.mappings import get_list, get_mapping, get_text
-from ingressctl.plan.manifests import encoding, helm_releases, kserve_chart, yaml_parser, yaml_size
+from ingressctl.plan.manifests import (
+    encoding,
+    folder_filter,
+    helm_releases,
+    kserve_chart,
+    yaml_parser,
+    yaml_size,
+)
 from ingressctl.plan.manifests.folder_filter import KUSTOMIZATIONS
 from ingressctl.plan.repository import charts, partial_build, patches
 from ingressctl.plan.repository.charts import Chart
@@ -52,6 +60,7 @@ _PATH_KEYS = frozenset(
 _PLAIN_FIELDS = frozenset(("apiVersion", "kind", "metadata", "namespace", *_RESOURCE_FIELDS))
 _DEFINITION_KIND = b"CustomResourceDefinition"
 _EMPTY_SCHEMA = ".inline-schema.json"
+_PATH = re.compile(r"[\w./@+-]{1,255}")
 _REMOTE = re.compile(r"[a-z]+://|git::|[a-z][a-z0-9-]*@|github\.com[/:]", re.IGNORECASE)
 
 
@@ -78,6 +87,8 @@ class Build:
     charts: list[str] = field(default_factory=list)
     plugins: list[str] = field(default_factory=list)
     """The omitted inputs. Remote charts are included if downloads are enabled."""
+    plugin_inputs: dict[str, bytes] = field(default_factory=dict)
+    """The configuration of the plugins, and the files that they may read."""
     errors: list[str] = field(default_factory=list)
     unsafe: list[str] = field(default_factory=list)
     """The chart settings that Helm would take for options, such as --post-renderer."""
@@ -98,6 +109,19 @@ class Build:
     def list_contents(self) -> list[bytes]:
         """Return the files and values that the objects can come from."""
         return [*self.files.values(), *self.list_chart_contents()]
+
+    def select_plugin_inputs(self) -> dict[str, bytes]:
+        """Return the files that only a plugin may turn into objects."""
+        built = {item.path for item in self.resources}
+        return {
+            path: data
+            for path, data in self.plugin_inputs.items()
+            if path not in built and not self._is_own_kustomization(path)
+        }
+
+    def _is_own_kustomization(self, path: str) -> bool:
+        directory, name = os.path.split(path)
+        return name in KUSTOMIZATIONS and directory in self.kustomizations
 
     def list_chart_contents(self) -> list[bytes]:
         """Return the files and values of the local charts."""
@@ -251,7 +275,7 @@ class _Collector:
                 staged[key] = [
                     text
                     for item in _to_list(value)
-                    for text in self._add_builtins(str(item), directory)
+                    for text in self._add_builtins(str(item), key, chain)
                 ]
             elif key in _ENTRY_FIELDS:
                 staged[key] = self._rewrite(value, directory, is_optional=key in _GENERATOR_FIELDS)
@@ -339,9 +363,9 @@ class _Collector:
         label, equals, name = str(entry).rpartition("=") if key == "files" else ("", "", str(entry))
         return label + equals + self._add_file(name, directory, is_optional=is_optional)
 
-    def _add_builtins(self, entry: str, directory: str) -> Iterator[str]:
+    def _add_builtins(self, entry: str, role: str, chain: tuple[str, ...]) -> Iterator[str]:
         """Add an entry's built-in generators or transformers. Plugins are left out."""
-        is_inline = "\n" in entry
+        is_inline, directory = "\n" in entry, chain[-1]
         data = entry.encode() if is_inline else self._read(entry, directory, is_optional=True)
         try:
             configs = [item.value for item in yaml_parser.load(data or b"") if item.value]
@@ -349,11 +373,42 @@ class _Collector:
             configs = []
         if not (configs and all(map(_is_builtin, configs))):
             self.build.plugins.append("an inline plugin" if is_inline else entry)
+            path = os.path.normpath(os.path.join(directory, ".inline" if is_inline else entry))
+            self.build.plugin_inputs[path] = data or b""
+            if role == "generators":
+                for name in (".", entry, *_iter_texts(configs)):
+                    self._add_plugin_input(name, chain)
             return
         for item in configs:
             yield self._add_inline(
                 json.dumps(self._rewrite(item, directory), ensure_ascii=False), directory
             )
+
+    def _add_plugin_input(self, name: str, chain: tuple[str, ...]) -> None:
+        """Record the files that a generator may deploy, if `name` is a file or a directory."""
+        path = os.path.normpath(os.path.join(chain[-1], name))
+        if not name or os.path.isabs(name) or not _PATH.fullmatch(name):
+            return
+        inputs = self.build.plugin_inputs
+        for file in (path, *filter(folder_filter.is_candidate, self.tree.list_files(path))):
+            if file in inputs or (data := self.tree.read(file)) is None:
+                continue
+            inputs[file] = data
+            if os.path.basename(file) in KUSTOMIZATIONS:
+                self._add_plugin_base(file, chain)
+
+    def _add_plugin_base(self, file: str, chain: tuple[str, ...]) -> None:
+        """Record the files of a kustomization that a generator may build."""
+        directory = os.path.dirname(file)
+        if directory in chain:
+            return
+        other = _Collector(Build(directory), self.tree, enable_helm=False, visits=self.visits)
+        other.build.plugin_inputs = self.build.plugin_inputs
+        with suppress(yaml_parser.YamlError):
+            other.visit(parse(self.build.plugin_inputs[file]) or {}, "", (*chain, directory))
+        self.visits = other.visits
+        for path in sorted(other.build.referenced):
+            self.build.plugin_inputs[path] = self.tree.read(path) or b""
 
     def _add_charts(
         self, content: dict[str, Any], staged: dict[str, Any], directory: str
@@ -388,6 +443,14 @@ class _Collector:
         self.build.unknown_values += release.unknown if kserve_chart.is_kserve(release) else ()
         if config_map := kserve_chart.build_config_map(release):
             yield self._add_inline(json.dumps(config_map), directory)
+
+
+def _iter_texts(value: Any) -> Iterator[str]:
+    if isinstance(value, dict | list):
+        for item in value.values() if isinstance(value, dict) else value:
+            yield from _iter_texts(item)
+    elif isinstance(value, str):
+        yield value
 
 
 def _is_builtin(config: Any) -> bool:

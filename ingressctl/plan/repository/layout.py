@@ -75,6 +75,7 @@ class Unit:
         settings += (build.remote, build.plugins, bool(build.errors))
         settings.append(self.substitution and self.substitution.values)
         files = [*build.files.values(), *(item.data for item in build.resources)]
+        files += build.plugin_inputs.values()
         for chart in build.local_charts.values():
             settings += (chart.release, chart.namespace, chart.options, list(chart.files))
             settings += chart.unresolved

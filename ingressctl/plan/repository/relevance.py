@@ -55,7 +55,7 @@ def has_routing(build: Build) -> bool:
     return (
         build.renders_charts
         or any(map(_has_archive, build.local_charts.values()))
-        or any(map(_mentions_routing, build.list_contents()))
+        or any(map(_mentions_routing, (*build.list_contents(), *build.plugin_inputs.values())))
         or any(map(folder_filter.mentions_routing_config, inline))
     )
 

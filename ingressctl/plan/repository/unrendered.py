@@ -8,7 +8,7 @@ import re
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from typing import Any, Literal, NamedTuple
 
-from ingressctl.api.formats.mappings import get_mapping, get_text
+from ingressctl.api.formats.mappings import get_list, get_mapping, get_text
 from ingressctl.api.records import Record, replace
 from ingressctl.api.refs import Raw, ref_of
 from ingressctl.core.results.outcome import Origin
@@ -23,15 +23,19 @@ from ingressctl.plan.manifests.loader import Document
 from ingressctl.plan.repository import capabilities, charts, deployer_fields, patches, relevance
 from ingressctl.plan.repository.charts import Chart, RemoteDependency
 from ingressctl.plan.repository.deployers import Deployer
+from ingressctl.plan.repository.kustomization import Build
 from ingressctl.plan.repository.layout import Unit
 
-Form = Literal["Chart", "Release", "Remote", "Revision", "Setting", "Template", "Unit", "Values"]
+Form = Literal[
+    "Chart", "Plugin", "Release", "Remote", "Revision", "Setting", "Template", "Unit", "Values"
+]
 Locator = Callable[[str], Origin]
 """Returns the origin for a path of the repository."""
 
 SUFFIXES = (".cue", ".gotmpl", ".j2", ".jsonnet", ".libsonnet", ".tf", ".tmpl", ".tpl")
 """The sources of manifests that are not YAML or JSON themselves."""
 
+_LISTING_FIELDS = ("apiVersion", "kind", "namespace", "resources")
 _PROGRAMS = (".cue", ".jsonnet", ".libsonnet", ".tf")
 """Languages in which any file of a directory can affect the objects of another."""
 _IMPORT = re.compile(rb"""import(?:str)? +["']([^"'\n]+)["']""")
@@ -51,6 +55,8 @@ class Part(NamedTuple):
 
     origin: Origin
     data: bytes
+    scope: str | None = None
+    """Set for a manifest, whose objects mean the same in any file of the same scope."""
 
 
 class Unrendered(Record):
@@ -154,10 +160,85 @@ def from_unused_values(chart: Chart, files: Mapping[str, Part]) -> Iterator[Unre
 
 def from_unit(unit: Unit, origin: Origin) -> Unrendered:
     """Describe a unit with routing objects that could not be built."""
-    of_charts = unit.build.list_chart_contents()
-    manifests = b"\n".join((*(item.data for item in unit.build.resources), *of_charts))
-    parts = {"input": Part(origin, unit.digest), "manifests": Part(origin, manifests)}
-    return Unrendered("Unit", unit.key[-2], parts, has_models=relevance.has_models(unit.build))
+    build = unit.build
+    settings: list[object] = [
+        _describe_edits(build),
+        build.remote,
+        build.plugins,
+        bool(build.errors),
+    ]
+    settings += (release.values for release in build.releases)
+    settings += (
+        unit.deployer and replace(unit.deployer, path=""),
+        unit.substitution and unit.substitution.values,
+    )
+    for chart in build.local_charts.values():
+        settings += (
+            chart.release,
+            chart.namespace,
+            chart.options,
+            list(chart.files),
+            chart.unresolved,
+        )
+    parts = {
+        "settings": Part(origin, repr(settings).encode()),
+        "charts": Part(origin, b"\n".join(build.list_chart_contents())),
+    }
+    listed_in = {} if build.is_plain else _map_listing_directories(build)  # its patches apply
+    for path, data, namespace in build.resources:
+        name = f"{os.path.relpath(path, build.directory)} {namespace}"
+        parts[name] = Part(origin, data, f"{namespace} {listed_in.get(path, '')}")
+    return Unrendered("Unit", unit.key[-2], parts, has_models=relevance.has_models(build))
+
+
+def from_plugins(unit: Unit, locate: Locator) -> Iterator[Unrendered]:
+    """Describe what a build's plugins may read, if that or the build itself has routing objects."""
+    build, inputs = unit.build, unit.build.select_plugin_inputs()
+    has_models = relevance.mentions_models(inputs.values())
+    if not (has_models or any(map(folder_filter.mentions_routing, inputs.values()))):
+        return
+    parts = {}
+    for path, data in inputs.items():
+        name, part = os.path.relpath(path, build.directory), Part(locate(path), data, "")
+        if name in build.plugins or os.path.basename(path) in folder_filter.KUSTOMIZATIONS:
+            content = _replace_file_names(values.parse_documents(data), path, inputs)
+            part = _to_part(content or data, part.origin)
+        parts[name] = part
+    yield Unrendered(
+        "Plugin", ", ".join(dict.fromkeys(build.plugins)), parts, has_models=has_models
+    )
+
+
+def _describe_edits(build: Build) -> list[object]:
+    """Return what a build's kustomizations do to its resources, and the files that they use."""
+    resources = {item.path for item in build.resources}
+    edits = [
+        {key: value for key, value in content.items() if key not in _LISTING_FIELDS}
+        for content in build.kustomizations.values()
+    ]
+    others = [data for path, data in build.files.items() if path not in resources]
+    return [list(filter(None, edits)), others]
+
+
+def _map_listing_directories(build: Build) -> dict[str, str]:
+    """Map each resource to the directory of the kustomization that lists it."""
+    return {
+        os.path.normpath(os.path.join(directory, name)): os.path.relpath(directory, build.directory)
+        for directory, content in build.kustomizations.items()
+        for name in get_list(content, "resources")
+    }
+
+
+def _replace_file_names(value: Any, holder: str, files: Mapping[str, bytes]) -> Any:
+    """Replace each path to manifests, in the file `holder`, with their routing objects' names."""
+    if isinstance(value, dict):
+        return {key: _replace_file_names(item, holder, files) for key, item in value.items()}
+    if isinstance(value, list | tuple):
+        return list(filter(None, (_replace_file_names(item, holder, files) for item in value)))
+    path = os.path.normpath(f"{os.path.dirname(holder)}/{value}")
+    named = (data for name, data in files.items() if f"{name}/".startswith(f"{path}/"))
+    found = [obj for data in named for obj in values.iter_objects(data)] if value else []
+    return sorted(map(ref_of, filter(folder_filter.defines_routing, found))) if found else value
 
 
 def from_unresolved(unit: Unit, names: Sequence[str], output: bytes, origin: Origin) -> Unrendered:
@@ -201,13 +282,7 @@ def from_jsonnet(deployer: Deployer, programs: Sequence[bytes], origin: Origin) 
 def from_patches(unit: Unit, origin: Origin) -> Unrendered:
     """Describe the kustomizations and patches of a unit of which only the resources were read."""
     build = unit.build
-    resources = {item.path for item in build.resources}
-    others = [data for path, data in build.files.items() if path not in resources]
-    settings = [
-        {key: value for key, value in content.items() if key not in ("namespace", "resources")}
-        for content in build.kustomizations.values()
-    ]
-    parts = {"patches": _to_part([settings, others], origin)}
+    parts = {"patches": _to_part(_describe_edits(build), origin)}
     return Unrendered("Unit", unit.key[-2], parts, has_models=relevance.has_models(build))
 
 

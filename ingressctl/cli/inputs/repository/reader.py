@@ -100,7 +100,8 @@ class Repository:
         for path in (name for name in self._layout.tool_files if name not in self._used):
             rank = relevance.rank_file(tree.read(path) or b"")
             result[files[path]].skipped[tree.format_path(path)] = rank
-        for path in (name for name in self._layout.unlisted if name not in self._used):
+        generated = {path for unit in self.units for path in unit.build.plugin_inputs}
+        for path in sorted(set(self._layout.unlisted) - self._used - generated):
             rank = relevance.rank_file(tree.read(path) or b"")
             result[files[path]].unlisted[tree.format_path(path)] = rank
         for folder, loaded in result.items():
@@ -192,7 +193,8 @@ class Repository:
 
     def _list_undeployed(self) -> list[Unit]:
         tops = self._layout.units
-        return [top for top in tops if top not in self.units and top.path not in self._used]
+        used = self._used.union(*(unit.build.plugin_inputs for unit in self.units))
+        return [top for top in tops if top not in self.units and top.path not in used]
 
     def _report_undeployed(self, top: Unit) -> Iterator[Diagnostic]:
         contents = (*top.build.list_contents(), *(item.data for item in top.build.resources))

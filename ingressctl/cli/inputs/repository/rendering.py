@@ -58,6 +58,7 @@ class Renderer:
         # Record the parts of the unit that cannot be rendered.
         loaded.notices += _report_left_out(unit.build, origin)
         loaded.unrendered += unrendered.from_build(unit, origin)
+        loaded.unrendered += unrendered.from_plugins(unit, self._to_origin)
         if unit.deployer and relevance.has_models(unit.build):
             loaded.unrendered.append(unrendered.from_revision(unit.deployer, origin))
             loaded.unrendered.append(unrendered.from_unread_settings(unit.deployer, origin))

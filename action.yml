@@ -12,7 +12,7 @@ inputs:
     default: ""
   fail-on:
     description: "The lowest level of finding that fails the step: info, warning, harm or error."
-    default: warning
+    default: harm
   accept:
     description: >-
       Text with Ingressctl-Accept lines, which accept a reviewed change. The default is the

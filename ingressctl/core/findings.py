@@ -12,6 +12,7 @@ from ingressctl.core import finding_facts
 from ingressctl.core.results.outcome import Finding, Level
 from ingressctl.finding_codes.definition import DEFINITIONS, FindingDefinition
 from ingressctl.finding_codes.harm import HARMLESS_WARNINGS
+from ingressctl.finding_codes.symptoms import TRACED
 
 TABLE: dict[str, FindingDefinition] = DEFINITIONS
 
@@ -55,6 +56,8 @@ def is_harmful(finding: Finding) -> bool:
     """Return whether the finding is an error, or warns of a leak, an outage or a wrong model."""
     if finding_facts.LOSS_EFFECTS.read(finding) == ("timeout",):  # the gateway's own one applies
         return False
+    if get_level(finding) == "warning" and finding.code in TRACED:
+        return bool(finding.failed_urls)
     return is_warning_or_error(finding) and finding.code not in HARMLESS_WARNINGS
 
 

@@ -40,6 +40,8 @@ from ingressctl.finding_codes import codes
 NO_BACKEND = 503
 """HTTP status for a rule that has no backend with a positive weight."""
 
+AFTER_CATCH_ALL = "follows a catch-all rule in the same object"
+"""Why a match never applies, if Istio drops its rule."""
 MODEL_HEADER = ":model"
 """Stands for the body's `model` among the headers of the requests and matches of route tables."""
 

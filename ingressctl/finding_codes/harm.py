@@ -1,7 +1,7 @@
-"""Decide which warnings stand for harm: a leak, an outage or a wrong model.
+"""List the warnings that are harmless, among those whose effect no request can show.
 
-`check` fails by default for a change that introduces harm. Only the harmless warnings are listed,
-so a new code counts as harm until it is added here.
+Requests decide for the codes in `symptoms.TRACED`. Any other warning counts as harm until it is
+added here.
 """
 
 from __future__ import annotations
@@ -24,7 +24,6 @@ _WITHOUT_EFFECT = (
     codes.DUPLICATE_OBJECT,
     codes.DEPLOYMENT_MODE_CANNOT_CHANGE,
     codes.DEPLOYED_PATH_MISSING,
-    codes.UNREACHABLE_RULE,
     codes.ANNOTATION_NOT_ALLOWED,
     codes.PATH_TEMPLATE_IGNORED,
     codes.HOST_HAS_ANOTHER_HTTPS_LISTENER,
@@ -38,11 +37,8 @@ _WITHOUT_EFFECT = (
 _ASSUMPTIONS = (
     codes.UNSUBSTITUTED_VARIABLE,
     codes.NO_DEFAULT_DEPLOYMENT_MODE,
-    codes.RULE_ORDER_UNKNOWN,
     codes.NOT_EVALUATED,
-    codes.BACKEND_NOT_IN_INPUT,
     codes.SUBSET_NOT_DEFINED,
-    codes.HOST_NOT_REWRITTEN_FOR_KNATIVE,
     codes.ROUTE_NOT_EXPORTED,
     codes.NETWORK_POLICY_MAY_BLOCK,
     codes.SUBSET_SELECTS_NO_PODS,
@@ -62,7 +58,6 @@ _CLOSED_HOSTS = (
     codes.TAG_HAS_NO_HOST,
     codes.GATEWAY_REQUIRES_LOGIN,
     codes.HOST_STAYS_WITH_CLASS,
-    codes.ISTIO_ROUTE_OVER_OTHER_LAYER,
 )
 """A host is less open than its owner may expect. Closing one that answered has its own finding."""
 
@@ -70,7 +65,6 @@ _ADVICE = (
     codes.CLUSTER_WARNS,
     codes.KNATIVE_SETTING_IS_DISCOURAGED,
     codes.SCHEME_DIFFERS_FROM_KNATIVE,
-    codes.SCHEME_DIFFERS_FROM_GATEWAY,
     codes.PUBLISHED_URL_IS_REDIRECTED,
     codes.EARLIER_TIMEOUT_SHORTER,
     codes.IMPLICIT_RETRIES,

@@ -169,7 +169,7 @@ POLICY_DENIES_REQUEST = define(
     "IC3309",
     "warning",
     "policy denies the request",
-    "{policy} {why}; the request fails with 403 (RBAC: access denied)",
+    "{policy} {why}; {request} fails with 403 (RBAC: access denied)",
     "{remedy}",
 )
 """Cause: An Istio AuthorizationPolicy denies the request: a DENY rule matches it, or ALLOW policies
@@ -618,7 +618,8 @@ URL_STOPS_ANSWERING = define(
 """Cause: A URL that answers before the change does not answer after it. A service or route is
 deleted, renamed or made private, its domain changes, or its backend can no longer be reached. The
 level is lowered to `info` for the tag host and tag header of a finished canary, for `prev`, and
-for the unusable tags that a service refuses once it has tag routing.
+for a refused tag that selected no version before. So it is for the public hosts of a service that
+gets both visibility labels, or of a component that gets its own.
 
 Example: The label removes the public host `iris-default.example.com`.
 

@@ -11,7 +11,9 @@ import yaml
 
 from ingressctl.api.refs import ref_of
 from ingressctl.cli.output import progress
-from ingressctl.plan.traffic.checks import harms
+from ingressctl.core.settings import Settings
+from ingressctl.core.snapshot import Reader, Snapshot
+from ingressctl.plan.traffic.checks import routine_changes
 from ingressctl.plan.traffic.model import TrafficChange
 from tests import builders
 from tests.cli.cli_runner import run
@@ -163,9 +165,10 @@ def test_no_progress_in_a_pipe(tmp_path, monkeypatch):
 @pytest.mark.parametrize(("percent", "is_routine"), [(None, True), (100, True), (10, False)])
 def test_losing_the_prev_host_is_routine_only_if_the_canary_ends(percent, is_routine):
     old, new = service(canaryTrafficPercent=10), service(canaryTrafficPercent=percent)
-    before, after = (SimpleNamespace(reader={ref_of(obj): obj}) for obj in (old, new))
+    readers = (Reader(Snapshot.of([obj]), Settings(), providers={}) for obj in (old, new))
+    before, after = (SimpleNamespace(reader=reader) for reader in readers)
     lost = TrafficChange("lost", ref_of(old), "", host="prev-iris-predictor.ns.example.com")
-    assert harms._ends_canary(lost, before, after) == is_routine
+    assert routine_changes.is_routine(lost, before, after) == is_routine
 
 
 def test_adding_keys_keeps_the_timeout_at_the_second_hop(tmp_path):

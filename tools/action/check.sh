@@ -72,7 +72,7 @@ if [[ -z $against && -n ${BASE_SHA:-} ]]; then
     if [[ -z $checkout ]]; then fail "The paths are not in a Git checkout. Set paths to the path of actions/checkout."; fi
     against=git:$(cd "$checkout" && find_base)
 fi
-arguments=(--recursive "--against=${against:-none}" "--fail-on=${INPUT_FAIL_ON:-warning}")
+arguments=(--recursive "--against=${against:-none}" "--fail-on=${INPUT_FAIL_ON:-harm}")
 if [[ $against == git:* ]]; then arguments+=(--prune); fi
 for path in "${paths[@]}"; do arguments+=("--filename=$path"); done
 while IFS= read -r line; do

@@ -6,6 +6,7 @@ import itertools
 
 from ingressctl.core import findings
 from ingressctl.finding_codes.harm import HARMLESS_WARNINGS
+from ingressctl.finding_codes.symptoms import TRACED
 
 SECTIONS = {
     "IC1": "Manifests and configuration",
@@ -36,6 +37,8 @@ def format_index() -> str:
 def _format_line(code: str) -> str:
     definition = findings.TABLE[code]
     harmless = ", harmless" if code in HARMLESS_WARNINGS else ""
+    if code in TRACED and definition.level == "warning":
+        harmless = ", traced"
     # The anchor is the code alone, so that links survive a change of the title.
     anchor = f'<a id="{code.lower()}"></a>'
     return f"- {anchor}`{code}` {_capitalize(definition.title)} ({definition.level}{harmless})"

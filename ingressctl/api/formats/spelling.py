@@ -10,12 +10,12 @@ CUTOFF = 0.75
 MAX_LENGTH = 256
 
 
-def suggest(word: str, known: Iterable[str]) -> str:
+def suggest(word: str, known: Iterable[str], cutoff: float = CUTOFF) -> str:
     """Return the most similar known word, ignoring case, or "" if none is close."""
     if len(word) > MAX_LENGTH:
         return ""
     lower = {name.lower(): name for name in sorted(known)}
-    found = difflib.get_close_matches(word.lower(), lower, n=1, cutoff=CUTOFF)
+    found = difflib.get_close_matches(word.lower(), lower, n=1, cutoff=cutoff)
     return lower[found[0]] if found else ""
 
 

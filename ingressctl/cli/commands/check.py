@@ -365,7 +365,7 @@ def _run_checks(
         found += cluster_state.check(context, installed)
     else:
         found += cluster_state.check_dump(context)
-    return tuple(sorted(dict.fromkeys(found), key=runner.get_sort_key))
+    return tuple(sorted(finding_report.merge_copies(found), key=runner.get_sort_key))
 
 
 def _apply_suppressions(

@@ -188,7 +188,7 @@ class _Run(Record):
         checked = runner.build_context(simulation, base=result.overlay.snapshot, settings=settings)
         unready = cluster_state.check_predicted(checked, found)
         found += tuple(finding for finding in unready if finding.refs[0] in shown)
-        found = tuple(finding_report.drop_webhook_duplicates(found))
+        found = tuple(finding_report.drop_webhook_duplicates(finding_report.merge_copies(found)))
         return tuple(
             finding
             for finding in diagnostics.prepare_findings(found, context, self.exit_flags)

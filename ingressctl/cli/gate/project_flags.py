@@ -82,12 +82,10 @@ def _find_default_branch() -> str:
 def _select_repository(flags: Flags, directory: str, printer: Printer) -> Flags:
     """Return the flags of the gate: the whole project against its default branch."""
     against = flags.base.against or _choose_baseline(directory, printer)
-    fail_on = flags.exit.fail_on if "fail_on" in flags.reconcile.given else "warning"
     return replace(
         flags,
         input=replace(flags.input, filename=[os.path.relpath(directory)], recursive=True),
         base=replace(flags.base, against=against),
-        exit=replace(flags.exit, fail_on=fail_on),
         prune=flags.prune or against != "none",
     )
 

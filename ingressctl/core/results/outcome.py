@@ -51,6 +51,8 @@ class Finding:
     difference: str = ""
     is_minor: bool = False
     """Whether this occurrence needs no action, so that its level is info whatever the code's."""
+    failed_urls: frozenset[str] = frozenset()
+    """The traced requests whose failure this finding reports. Any makes it harm."""
 
     @staticmethod
     def of(code: str, *refs: Ref, path: str = "", difference: str = "", **args: object) -> Finding:

@@ -32,6 +32,11 @@ def has_knative_local_label(obj: Raw) -> bool:
     return labels_of(obj).get(KNATIVE_VISIBILITY) == CLUSTER_LOCAL
 
 
+def has_both_local_labels(obj: Raw) -> bool:
+    """Return whether an object asks for privacy of every controller, in either deployment mode."""
+    return has_knative_local_label(obj) and labels_of(obj).get(KSERVE_VISIBILITY) == CLUSTER_LOCAL
+
+
 def is_marked_private(obj: Raw) -> bool:
     """Check both visibility labels on a raw object, which may be malformed."""
     return has_any_local_label(get_mapping(obj, "metadata", "labels"))

@@ -112,6 +112,15 @@ def drop_webhook_duplicates(findings: tuple[Finding, ...]) -> Iterator[Finding]:
             yield finding
 
 
+def merge_copies(findings: Iterable[Finding]) -> tuple[Finding, ...]:
+    """Return each finding once, with the failed URLs of all its copies."""
+    urls: dict[Finding, frozenset[str]] = {}
+    for finding in findings:
+        key = replace(finding, failed_urls=frozenset()) if finding.failed_urls else finding
+        urls[key] = finding.failed_urls.union(urls.get(key, ()))
+    return tuple(replace(key, failed_urls=found) if found else key for key, found in urls.items())
+
+
 def add_origins(findings: Iterable[Finding], origins: Mapping[Ref, Origin]) -> tuple[Finding, ...]:
     """Give each finding the file and line of its first object with a known origin."""
     return tuple(_add_origin(finding, origins) for finding in findings)
@@ -210,16 +219,17 @@ class Comparison(Record):
 
 
 def compare(before: Iterable[Finding], after: Iterable[Finding]) -> Comparison:
-    """Compare two sets of findings."""
+    """Compare two sets of findings. An old one is introduced again if it fails another URL."""
     old = {_get_identity(finding): finding for finding in before}
     new = {_get_identity(finding): finding for finding in after}
+    same = {key for key in new.keys() & old if new[key].failed_urls <= old[key].failed_urls}
     return Comparison(
-        tuple(finding for key, finding in new.items() if key not in old),
+        tuple(finding for key, finding in new.items() if key not in same),
         tuple(finding for key, finding in old.items() if key not in new),
-        tuple(finding for key, finding in new.items() if key in old),
+        tuple(finding for key, finding in new.items() if key in same),
     )
 
 
 def _get_identity(finding: Finding) -> Finding:
     """A problem stays the same if it moves to another line, or an upgrade changes its remedy."""
-    return replace(finding.with_args(remedy=""), origin=None)
+    return replace(finding.with_args(remedy=""), origin=None, failed_urls=frozenset())

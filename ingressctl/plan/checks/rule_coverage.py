@@ -11,6 +11,7 @@ from ingressctl.api.records import replace
 from ingressctl.api.refs import Ref
 from ingressctl.core.model import HeaderMatch, Match, PathMatch
 from ingressctl.core.table import (
+    AFTER_CATCH_ALL,
     Request,
     TableMatch,
     TableRule,
@@ -84,10 +85,13 @@ def list_unreachable(hosts: Iterable[VirtualHost]) -> list[tuple[TableRule, Tabl
     """Return the rules whose every match is covered on every host, each with a covering rule."""
     # Count each rule's matches on all hosts, and subtract those that are covered.
     uncovered: Counter[tuple[Ref, str]] = Counter()
-    covered = {}
+    covered: dict[tuple[Ref, str], tuple[TableRule, TableRule]] = {}
     for host in hosts:
         for rule in host.rules:
-            uncovered[rule.source, rule.name] += len(rule.matches)
+            # A match that the reader has ruled out takes no request here.
+            possible = (match for match in rule.matches if match.undecided or not match.never)
+            uncovered[rule.source, rule.name] += len(list(possible))
+        covered |= {(late.source, late.name): (late, early) for late, early in _iter_dropped(host)}
         at_every_gateway = (
             (rule, match)
             for rule, match in list_applicable(host)
@@ -97,6 +101,16 @@ def list_unreachable(hosts: Iterable[VirtualHost]) -> list[tuple[TableRule, Tabl
             uncovered[late.source, late.name] -= 1
             covered[late.source, late.name] = late, early
     return [pair for key, pair in covered.items() if not uncovered[key]]
+
+
+def _iter_dropped(host: VirtualHost) -> Iterator[tuple[TableRule, TableRule]]:
+    """Yield each rule that Istio drops, with the catch-all before it in the same object."""
+    dropped = [
+        rule for rule in host.rules if AFTER_CATCH_ALL in (item.never for item in rule.matches)
+    ]
+    if dropped:
+        last = {rule.source: rule for rule, _ in list_applicable(host)}
+        yield from ((rule, last[rule.source]) for rule in dropped if rule.source in last)
 
 
 def _is_covered(match: TableMatch, by: TableMatch) -> bool:

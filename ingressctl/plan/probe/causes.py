@@ -10,9 +10,8 @@ from http import HTTPStatus
 from ingressctl.api.refs import Ref
 from ingressctl.core import findings
 from ingressctl.core.results.outcome import Finding
-from ingressctl.finding_codes import codes
+from ingressctl.finding_codes import codes, symptoms
 from ingressctl.plan.describe import cluster_state, ready_state
-from ingressctl.plan.explain import symptoms
 from ingressctl.plan.explain.gateway_selection import UnknownEntry
 from ingressctl.plan.explain.hints import causes
 from ingressctl.plan.explain.model import Explanation

@@ -219,11 +219,17 @@ class _Comparison:
         """Yield each change once, with the first request that demonstrates it."""
         found: dict[_ChangeKey, TrafficChange] = {}
         still_served: set[str] = set()
+        still_taken: set[str] = set()
         for request in requests:
             before = self._resolve(self.before, request, gateways.old)
             after = self._resolve(self.after, request, gateways.new)
             if after:
                 still_served.update(destination.match for destination in before.values())
+            still_taken.update(
+                old.match
+                for old, new in _pair(before, after)
+                if old and new and _is_same_rule(old.rule, new.rule)
+            )
             for effect, old, new in self._compare_answers(request, before, after, gateways):
                 key = _identify(effect, request, old, new)
                 is_repeated = gateways.is_public and self._is_local_effect(effect, host, old, new)
@@ -243,8 +249,14 @@ class _Comparison:
                     )
         # A rule is lost only in part if another of its requests is still answered.
         for key, change in found.items():
-            is_partial = change.kind == "lost" and key.old_match in still_served
-            yield replace(change, detail=_describe_part(change)) if is_partial else change
+            if change.kind == "lost" and key.old_match in still_served:
+                yield replace(change, detail=_describe_part(change))
+            elif change.kind != "shadowed":
+                yield change
+            elif key.old_match not in still_taken:
+                yield replace(change, is_whole_match=True)
+            elif change.after and change.after.owner != change.owner:
+                yield change  # within one route, a narrower rule is an ordinary edit
 
     def _is_local_effect(
         self, effect: Effect, host: str, old: Destination | None, new: Destination | None
@@ -336,6 +348,8 @@ class _Comparison:
         if old is not None:
             if old.owner != new.owner and self._is_still_defined(old, request):
                 yield Effect("shadowed", f"by {new.owner}")
+            elif self._is_overtaken(request, old, new):
+                yield Effect("shadowed", f"by its {new.rule.name}")
             yield from _compare_destinations(old, new)
         # No route answered before.
         elif _is_called_directly(self.before, request, new):
@@ -365,6 +379,15 @@ class _Comparison:
                 sent = replace(request, scheme=scheme, port=port)
                 yield from self._resolve(self.before, sent, [gateway]).values()
 
+    def _is_overtaken(self, request: Request, old: Destination, new: Destination) -> bool:
+        """Return whether a user's rule is unchanged, but another of its route takes a request."""
+        if old.owner != old.rule.source or old.rule.splits == new.rule.splits:
+            return False
+        rules = (
+            rule for host in self.after.find_virtual_hosts(request.host) for rule in host.rules
+        )
+        return old.owner == new.owner and any(_is_same_rule(old.rule, rule) for rule in rules)
+
     def _is_still_defined(self, old: Destination, request: Request) -> bool:
         """Return whether the rule that used to answer a request still exists."""
         current = self.after.reader.snapshot.get(old.rule.source)
@@ -376,6 +399,13 @@ class _Comparison:
             for virtual_host in self.after.find_virtual_hosts(request.host)
             for rule in virtual_host.rules
         )
+
+
+def _is_same_rule(old: TableRule, new: TableRule) -> bool:
+    """Return whether two rules of one route are equal, apart from their position."""
+    if (old.source, old.splits) != (new.source, new.splits):
+        return False
+    return [item.match for item in old.matches] == [item.match for item in new.matches]
 
 
 def _identify(

@@ -98,6 +98,8 @@ class TrafficChange(Value, frozen=True):
     """The transformer or explainer that the URL leads to, if the backends are those it calls."""
     is_one_listener: bool = False
     """Whether the gateway serves the `selector` at another listener, which does not change."""
+    is_whole_match: bool = False
+    """Whether a shadowed rule keeps no request of its match."""
 
     def list_matched_headers(self, value: str) -> list[str]:
         """Return the request's headers with this value, if its rule required them before."""

@@ -22,7 +22,15 @@ from ingressctl.core.kinds import ISTIO_GATEWAY, VIRTUAL_SERVICE
 from ingressctl.core.model import HeaderMatch, Match, Redirect
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader
-from ingressctl.core.table import RejectedRoute, Table, TableMatch, TableRule, VirtualHost, patterns
+from ingressctl.core.table import (
+    AFTER_CATCH_ALL,
+    RejectedRoute,
+    Table,
+    TableMatch,
+    TableRule,
+    VirtualHost,
+    patterns,
+)
 from ingressctl.finding_codes import codes
 from ingressctl.providers.istio import gateways, routes, workloads
 from ingressctl.providers.istio.authorities import RulesByAuthority
@@ -281,9 +289,7 @@ def _resolve_rules(http: Iterable[TableRule], entry: str, port: int) -> list[Tab
     for rule in http:
         match = _resolve_gateway_match(rule.matches[0], entry)
         if after_catch_all:
-            match = replace(
-                match, never="follows a catch-all rule in the same object", undecided=False
-            )
+            match = replace(match, never=AFTER_CATCH_ALL, undecided=False)
         resolved = rule if match is rule.matches[0] else replace(rule, matches=(match,))
         kept.append(_resolve_port_match(resolved, port))
         after_catch_all = after_catch_all or is_catch_all(kept[-1])

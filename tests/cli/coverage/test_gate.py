@@ -51,7 +51,7 @@ def test_a_trailer_accepts_one_change_and_survives_a_rebase():
     git("rebase", "-q", "main")
     done = run("check")
     assert "accepted for this change:\n  warning [IC1701]" in done.out
-    assert done.out.endswith("Passed: no new warnings or errors, apart from 1 accepted finding\n")
+    assert done.out.endswith("Passed: no new errors or harm, apart from 1 accepted finding\n")
     write({"policy.yaml": policy("/a", "/b")})
     done = run("check")
     assert (done.code, f"{token} accepted another version" in done.err) == (1, True)

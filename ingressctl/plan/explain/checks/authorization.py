@@ -7,6 +7,7 @@ reported only if it is certain. The findings never suggest disabling a policy.
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator, Mapping
 from typing import Any
 
@@ -29,6 +30,9 @@ from ingressctl.plan.explain.checks.policy_rules import (
 )
 from ingressctl.providers.istio import gateways, mesh, workloads
 from ingressctl.providers.istio.workloads import ROOT_NAMESPACE, Workload
+
+_CREDENTIALS = re.compile(r"token|header|requestPrincipals|request\.auth")
+"""Finds, in the description of a policy, something that the client can send."""
 
 GATEWAY_LABELS = {"app": "istio-ingressgateway", "istio": "ingressgateway"}
 """The default labels of Istio's gateway pods, used if the Gateway is not in the snapshot."""
@@ -300,9 +304,16 @@ def _check_denial(policies: Attached, call: RequestAttributes) -> Iterator[Findi
     for ref, why in denials:
         note = ", as ztunnel cannot match HTTP fields without a waypoint" if ref in beyond else ""
         reason = f"denies this request{note}" if note else why
-        remedy = "send the credentials that the policy expects, or change the policy"
+        remedy = "change the policy to admit the request"
+        if _CREDENTIALS.search(reason):
+            remedy = "send the credentials that the policy expects, or change the policy"
         yield Finding.of(
-            codes.POLICY_DENIES_REQUEST, ref, policy=str(ref), why=reason, remedy=remedy
+            codes.POLICY_DENIES_REQUEST,
+            ref,
+            policy=str(ref),
+            why=reason,
+            request="the request",
+            remedy=remedy,
         )
     if denials:
         return

@@ -193,6 +193,13 @@ def check_servers(
     verdicts = [network_policies.evaluate(client.pods, *server, reader) for server in servers]
     if all(verdict.is_admitted for verdict in verdicts):
         return None
+    is_any_client = client is connection_ends.ANY_CLIENT
+    if is_any_client:  # it may be in the mesh, and then reaches ambient pods through the tunnel
+        meshed = replace(client, is_istio_gateway=True)
+        tunnels = (pods for pods, _ in targets if _is_tunneled(meshed, pods, reader))
+        verdicts += (
+            network_policies.evaluate(client.pods, pods, _TUNNEL_PORT, reader) for pods in tunnels
+        )
     policies = tuple(dict.fromkeys(ref for verdict in verdicts for ref in verdict.policies))
     is_likely = all(verdict.is_admitted is False for verdict in verdicts)
 
@@ -217,5 +224,4 @@ def check_servers(
         f"Knative Service {service.namespace}/{owner['metadata']['name']}" if owner else service
     )
     finding = Finding.of(code, *policies, policy=names, client=name, backend=str(backend))
-    is_any_client = client is connection_ends.ANY_CLIENT
     return Outage(service, reason, finding.lower_if(not is_likely), is_certain, is_any_client)

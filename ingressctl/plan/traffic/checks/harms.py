@@ -1,22 +1,25 @@
-"""Report the traffic changes that do harm: lost URLs, and lost privacy or authentication."""
+"""Report the traffic changes that do harm: lost URLs, wrong models and lost protection."""
 
 from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Iterator, Mapping
 
-from ingressctl.api.annotations import keys
-from ingressctl.api.formats.mappings import get_mapping
-from ingressctl.api.kserve import inferenceservices
 from ingressctl.api.records import replace
-from ingressctl.api.refs import Raw, Ref, annotations_of
-from ingressctl.core import backends, naming, presence
-from ingressctl.core.kinds import GATEWAY, HTTP_ROUTE, ISTIO_GATEWAY, VIRTUAL_SERVICE
+from ingressctl.api.refs import Ref, ref_of
+from ingressctl.core import naming, presence
+from ingressctl.core.kinds import (
+    GATEWAY,
+    HTTP_ROUTE,
+    ISTIO_GATEWAY,
+    VIRTUAL_SERVICE,
+)
 from ingressctl.core.results.outcome import Finding
 from ingressctl.finding_codes import codes
-from ingressctl.plan.traffic import affected_requests, llm_selectors, main_url
-from ingressctl.plan.traffic.model import ChangeKind, TrafficChange
-from ingressctl.plan.traffic.routing_state import RoutingState
+from ingressctl.plan.traffic import affected_requests, backend_owners, llm_selectors, main_url
+from ingressctl.plan.traffic.checks import routine_changes
+from ingressctl.plan.traffic.model import ChangeKind, Destination, TrafficChange
+from ingressctl.plan.traffic.routing_state import RoutingState, iter_services
 
 FINDING_CODES: Mapping[ChangeKind, str] = {
     "lost": codes.URL_STOPS_ANSWERING,
@@ -40,13 +43,46 @@ def iter_findings(
         is_summarized = len(by_owner) > MAX_SEPARATE_FINDINGS
         for owner, own in by_owner.items():
             state = before if kind == "lost" else after
-            urls = f"URLs of {len(by_owner)} objects" if is_summarized else _summarize(own, state)
-            is_routine = all(
-                _ends_canary(change, before, after) or _refuses_ignored_tag(change, after)
-                for change in own
-            )
-            yield Finding.of(code, owner, urls=urls).lower_if(is_routine)
+            harmful = [
+                change for change in own if not routine_changes.is_routine(change, before, after)
+            ]
+            urls = f"URLs of {len(by_owner)} objects"
+            if not is_summarized:
+                urls = _summarize(harmful or own, state)
+            yield Finding.of(code, owner, urls=urls).lower_if(not harmful)
     yield from _iter_left_gateways(changes, before)
+    yield from _iter_misdirected(changes, before, after)
+
+
+def _iter_misdirected(
+    changes: tuple[TrafficChange, ...], before: RoutingState, after: RoutingState
+) -> Iterator[Finding]:
+    """Report each rule that still exists, but whose requests all go to another model now."""
+    found: dict[tuple[Ref, str], Finding] = {}
+    for change in changes:
+        old, new = change.before, change.after
+        if not (change.is_whole_match and old and new):
+            continue
+        if others := _list_receivers(new, after) - _list_receivers(old, before):
+            finding = Finding.of(
+                codes.REQUEST_FAILS,
+                *dict.fromkeys((change.owner, new.rule.source)),
+                url=affected_requests.describe(change),
+                problem=f"{new.rule.source} {new.rule.name} now sends it to {min(others)}",
+                remedy="narrow that rule, or delete the rule that it replaces",
+            )
+            found.setdefault((change.owner, old.rule.name), finding)
+    yield from found.values()
+
+
+def _list_receivers(destination: Destination, state: RoutingState) -> set[Ref]:
+    """Return the models that a request reaches, and the backends that belong to none."""
+    receivers = set()
+    for _, split in destination.targets:
+        workloads = map(ref_of, backend_owners.list_workloads(split.target, state.reader))
+        roots = {backend_owners.find_root(ref, state.reader) for ref in workloads}
+        receivers |= roots or set(iter_services((split,)))
+    return receivers
 
 
 def _iter_left_gateways(
@@ -104,51 +140,3 @@ def _summarize_selectors(changes: list[TrafficChange]) -> str:
 
 def _is_redirect(change: TrafficChange) -> bool:
     return bool(change.before and change.before.rule.status)
-
-
-def _refuses_ignored_tag(change: TrafficChange, after: RoutingState) -> bool:
-    """Return whether tag routing only starts to refuse a header that selected nothing before."""
-    annotations = annotations_of(after.reader.get(change.owner) or {})
-    if change.kind != "lost" or not inferenceservices.is_tag_routing_requested(annotations):
-        return False
-    header = annotations.get(keys.TAG_HEADER) or inferenceservices.DEFAULT_TAG_HEADER
-    return bool(change.detail) and change.list_unmatched_headers() == [header.lower()]
-
-
-def _ends_canary(change: TrafficChange, before: RoutingState, after: RoutingState) -> bool:
-    """Return whether the change only removes the host or header of a tag whose canary ended."""
-    owner = change.owner
-    if change.kind != "lost" or owner.group_kind != inferenceservices.KIND:
-        return False
-    old, new = before.reader.get(owner), after.reader.get(owner)
-    if new is None:
-        return False
-    tags = _list_canaries(old) - _list_canaries(new)
-    if old and (found := backends.identify_host(old, change.host, before.reader)).variant:
-        is_previous = found.role == "tag" and found.variant == inferenceservices.PREVIOUS_TAG
-        if found.variant in tags or (
-            is_previous and found.component not in _list_split_components(new)
-        ):
-            return True
-    return _is_tag_header_lost(change, tags, old, new)
-
-
-def _is_tag_header_lost(change: TrafficChange, tags: set[str], old: Raw | None, new: Raw) -> bool:
-    """All components share the header's values, so `prev` may end with any of their splits."""
-    still_split = _list_split_components(new)
-    if not still_split or _list_split_components(old) - still_split:
-        tags = tags | {inferenceservices.PREVIOUS_TAG}
-    return any(change.list_matched_headers(tag) for tag in tags)
-
-
-def _list_canaries(obj: Raw | None) -> set[str]:
-    """Return the tags that come and go with releases. A promoted canary keeps its own."""
-    service = inferenceservices.parse_lenient(obj) if obj else None
-    return set(service.list_variant_names() if service else ())
-
-
-def _list_split_components(service: Raw | None) -> set[str]:
-    """Return the Knative-mode components whose previous revision still gets traffic."""
-    spec = get_mapping(service, "spec")
-    percents = {name: get_mapping(spec, name).get("canaryTrafficPercent") for name in spec}
-    return {name for name, percent in percents.items() if percent not in (None, 100)}

@@ -28,7 +28,8 @@ _INFERENCE_PATH = re.compile(
     # /openai/v1/chat/completions and /v1/embeddings
     r"|(/openai)?/v\d/(chat/completions|completions|embeddings|rerank|responses|messages|audio/\w+)"
     # /invocations, /predictions/iris and /inference.GRPCInferenceService/ModelInfer
-    r"|/invocations|/predictions/.+|/\w+(\.\w+)+/\w+"
+    r"|/invocations|/predictions/.+"
+    r"|/(inference|tensorflow\.serving|org\.pytorch\.serve\.grpc\.inference)\.\w+Service/\w+"
 )
 _SINGLE_MODEL_RUNTIME = re.compile(r"kserve-(sklearn|xgb|lgb|pmml|paddle|huggingface|vllm)server")
 

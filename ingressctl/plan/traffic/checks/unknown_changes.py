@@ -2,16 +2,20 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator
 
 from ingressctl.api.formats.mappings import get_list, get_text
-from ingressctl.api.refs import Ref, labels_of
+from ingressctl.api.refs import Ref, controller_of, labels_of
 from ingressctl.core.results.outcome import Finding
+from ingressctl.core.routing.network_policies import Pods
 from ingressctl.core.source.checks import get_spec
 from ingressctl.finding_codes import codes
+from ingressctl.plan.explain.checks import outages
 from ingressctl.plan.installation import controllers
+from ingressctl.plan.routing import cluster_dns, connection_ends, pod_templates
 from ingressctl.plan.traffic.backend_changes import BackendChanges
-from ingressctl.plan.traffic.routing_state import RoutingState, iter_services
+from ingressctl.plan.traffic.routing_state import RoutingState
 
 
 def check(
@@ -45,13 +49,13 @@ def _report_unknown_changes(before: RoutingState, after: RoutingState) -> tuple[
 def _report_possible_outages(before: RoutingState, after: RoutingState) -> Iterator[Finding]:
     """Report the NetworkPolicies that may start to block requests to an existing backend.
 
-    Few policies admit every client in the cluster, so that only counts for a model without a route.
+    A policy is meant to keep some clients in the cluster out, so only those in the files count.
     """
-    if not after.possible_outages:
-        return
-    routed = set(map(after.find_owner, _iter_publicly_routed(after)))
     for key, outage in after.possible_outages.items():
-        if outage.is_any_client and after.find_owner(outage.service) in routed:
+        if outage.is_any_client:
+            known = dict(_iter_blocked_callers(outage.service, before))
+            blocked = _iter_blocked_callers(outage.service, after)
+            yield from (finding for caller, finding in blocked if caller not in known)
             continue
         policies = outage.finding.refs
         is_edited = any(_is_edited(ref, before, after) for ref in policies)
@@ -62,13 +66,23 @@ def _report_possible_outages(before: RoutingState, after: RoutingState) -> Itera
             yield Finding.of(codes.TRAFFIC_CHANGES_UNKNOWN, policies[0], text=outage.reason)
 
 
-def _iter_publicly_routed(state: RoutingState) -> Iterator[Ref]:
-    """Yield the route objects at public gateways, and the Services to which they lead."""
-    for host in (host for hosts in state.hosts.values() for host in hosts):
-        if any(map(state.is_public, host.entries or ("",))):
-            for rule in host.rules:
-                yield rule.source
-                yield from iter_services(rule.splits)
+def _iter_blocked_callers(service: Ref, state: RoutingState) -> Iterator[tuple[Ref, Finding]]:
+    """Yield the users' workloads that name a Service's host, but that may not connect to it."""
+    reader = state.reader
+    servers = connection_ends.list_servers(service, cluster_dns.HTTP_PORT, reader)
+    for template in pod_templates.list_templates(reader):
+        workload = reader.get(template.ref)
+        if workload is None or controller_of(workload):
+            continue
+        is_near = template.ref.namespace == service.namespace
+        host = service.name if is_near else f"{service.name}.{service.namespace}"
+        if not re.search(rf"['/= ]{re.escape(host)}(?![\w-])", str(get_spec(workload))):
+            continue
+        pods = Pods(template.ref.namespace, template.labels, has_all_labels=True)
+        client = connection_ends.Client(str(template.ref), pods)
+        outage = outages.check_servers(client, servers, service, reader)
+        if outage and outage.is_certain:
+            yield template.ref, outage.finding
 
 
 def _is_open_to_clients(policy: Ref, state: RoutingState) -> bool:

@@ -12,6 +12,7 @@ from itertools import chain, islice, product
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, kind_of, ref_of
 from ingressctl.core import findings
+from ingressctl.core.kinds import INFERENCE_SERVICE
 from ingressctl.core.model import Service, Target
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.results.probes import Scheme
@@ -24,7 +25,7 @@ from ingressctl.plan.explain import pool_members
 from ingressctl.plan.explain.checks import policy_rules
 from ingressctl.plan.explain.model import Attempt, Explanation, Leaf, iter_leaves
 from ingressctl.plan.explain.tracer import Tracer
-from ingressctl.plan.traffic.checks.request_failures import FailureFinder
+from ingressctl.plan.traffic.checks.request_failures import Failure, FailureFinder
 from ingressctl.plan.traffic.checks.traced_urls import TracedUrl
 from ingressctl.plan.traffic.checks.written_routes import WrittenRoutes
 from ingressctl.sources import registry
@@ -78,9 +79,13 @@ class UrlChecker:
         for finding in explanation.findings:
             if finding.code == codes.POLICY_DENIES_REQUEST:
                 if is_for_model:
-                    yield finding.lower_if(self._is_allowed_with_credentials(url, request))
+                    named = finding.with_args(request=f"a request to {url.request.bare_host}")
+                    yield named.lower_if(self._is_allowed_with_credentials(url, request))
             elif _is_failure(finding, url) and not self._is_unrelated(finding, url, leaves):
-                yield finding
+                is_certain = finding.code == codes.BACKEND_NOT_IN_INPUT and any(
+                    self._failures.lacks_backend(leaf, self._find_model(leaf)) for leaf in leaves
+                )
+                yield replace(finding, failed_urls=frozenset({url.url})) if is_certain else finding
 
         # Check where the request ends.
         if not url.is_published or self._should_be_serving(url.subject):
@@ -100,20 +105,33 @@ class UrlChecker:
         self, url: TracedUrl, request: Request, leaves: Sequence[Leaf]
     ) -> Iterator[Finding]:
         for leaf in leaves:
-            failure = self._failures.find(url, request, leaf)
+            failure = self._failures.find(url, request, leaf) or self._find_takeover(url, leaf)
             if failure is None:
                 continue
             routes = (hop.rule.source for hop in leaf.hops)
             # A failure of the whole host stays the same finding if the model's path changes.
             is_whole_host = url.is_published and not leaf.attempts[-1].answer.virtual_host
-            yield Finding.of(
+            failed = url.url.removesuffix(url.request.path) if is_whole_host else url.url
+            finding = Finding.of(
                 codes.REQUEST_FAILS,
                 *dict.fromkeys((url.subject, *routes)),
-                url=url.url.removesuffix(url.request.path) if is_whole_host else url.url,
+                url=failed,
                 problem=failure.problem,
                 remedy=failure.remedy,
             )
+            yield replace(finding, failed_urls=frozenset({failed}))
             return
+
+    def _find_takeover(self, url: TracedUrl, leaf: Leaf) -> Failure | None:
+        """Return the failure if a user-written rule sends a service's own URL to another one."""
+        if not url.is_published or url.subject.group_kind != INFERENCE_SERVICE:
+            return None
+        written = [hop.rule for hop in leaf.hops if hop.rule.source not in self._context.owners]
+        model = self._find_root_model(leaf) if written else None
+        if not model or ref_of(model) == url.subject:
+            return None
+        problem = f"{written[0].source} {written[0].name} sends it to {ref_of(model)}"
+        return Failure(problem, "give that rule another host or path")
 
     def _select_attempts(self, url: TracedUrl, attempts: Sequence[Attempt]) -> Sequence[Attempt]:
         """Return the attempts at the gateways that a URL's clients reach."""

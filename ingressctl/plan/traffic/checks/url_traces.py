@@ -12,15 +12,16 @@ from typing import TYPE_CHECKING
 
 from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.kserve import inferencegraphs, inferenceservices
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, controller_ref
+from ingressctl.core import findings
 from ingressctl.core.deferred import DeferredModule
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.settings import Settings
 from ingressctl.core.source.checks import CheckContext
 from ingressctl.core.table import Table
-from ingressctl.finding_codes import codes
+from ingressctl.finding_codes import codes, symptoms
 from ingressctl.plan.checks import runner
-from ingressctl.plan.explain import symptoms
 from ingressctl.plan.explain.checks.pools import pool_checks
 from ingressctl.plan.explain.tracer import Tracer
 from ingressctl.plan.routing import predicted_routes, proxy_routes, references
@@ -29,6 +30,7 @@ from ingressctl.plan.simulate.engine import Simulation
 from ingressctl.plan.traffic.checks import (
     comparison_path,
     detached_policies,
+    empty_canaries,
     envoy_gateway_checks,
     exposed_services,
     mesh_checks,
@@ -47,32 +49,11 @@ else:
     graph_steps = DeferredModule("ingressctl.plan.traffic.checks.graph_steps")
     step_policies = DeferredModule("ingressctl.plan.traffic.checks.step_policies")
 
-_CAUSE_CODES = frozenset(
-    {
-        codes.GATEWAY_NOT_FOUND,
-        codes.NO_MATCHING_LISTENER,
-        codes.REJECTED_BY_GATEWAY_CLASS,
-        codes.ROUTE_FAILS_AT_GATEWAY,
-        codes.SCHEME_DIFFERS_FROM_GATEWAY,
-        codes.HOST_CONFLICT,
-        codes.KNATIVE_CANNOT_ROUTE,
-        codes.BACKEND_PORT_NOT_FOUND,
-        codes.BACKEND_NOT_IN_INPUT,
-        codes.DOMAIN_NOT_CLAIMED,
-        codes.LOCAL_GATEWAYS_DIFFER,
-        codes.ISTIO_ROUTE_OVER_OTHER_LAYER,
-        codes.HOST_NOT_REWRITTEN_FOR_KNATIVE,
-        codes.LOCAL_GATEWAY_NOT_CONFIGURED,
-        codes.ROUTE_WITHOUT_GATEWAY,
-        codes.REFERENCE_TO_RENAMED_BACKEND,
-    }
-)
-"""The findings of other checks that already say why an object's requests fail."""
 _SYMPTOMS = {
-    codes.REQUEST_FAILS: _CAUSE_CODES & symptoms.NO_ROUTE,
-    codes.BACKEND_NOT_IN_INPUT: _CAUSE_CODES & symptoms.SERVER_ERROR,
+    codes.REQUEST_FAILS: symptoms.TRACED & symptoms.NO_ROUTE,
+    codes.BACKEND_NOT_IN_INPUT: symptoms.TRACED & symptoms.SERVER_ERROR,
 }
-"""The findings of a trace that are omitted if a cause which can produce them is reported."""
+"""The findings of a trace, each with the causes that are reported in its place."""
 
 _PATH_CHECKS = (
     mesh_checks.check,
@@ -83,6 +64,7 @@ _PATH_CHECKS = (
     replaced_labels.check,
     pool_checks.check,
     probed_services.check,
+    empty_canaries.check,
 )
 """The checks that need the route tables and policies which `explain` evaluates."""
 
@@ -93,7 +75,10 @@ def find_failures(
     known: Iterable[Finding],
     only: Collection[Ref] | None = None,
 ) -> list[Finding]:
-    """Trace the URLs of a simulation's result. `only` limits the objects that are reported."""
+    """Trace the URLs of a simulation's result. `only` limits the objects that are reported.
+
+    A `known` warning that explains a failed request is returned again, with that request's URL.
+    """
     context = runner.build_context(simulation, base=simulation.start, settings=settings)
 
     def is_in_scope(ref: Ref) -> bool:
@@ -186,21 +171,26 @@ def _build_url_filter(
 def _check_urls(
     urls: Iterable[TracedUrl], tracer: Tracer, context: CheckContext, known: Iterable[Finding]
 ) -> Iterator[tuple[Ref, Finding]]:
-    """Yield each URL's subject with its findings, except those that the `known` ones cover."""
-    causes = [finding for finding in known if not finding.is_minor]
-    explained = {
-        symptom: {ref for finding in causes if finding.code in possible for ref in finding.refs}
-        for symptom, possible in _SYMPTOMS.items()
-    }
-    failing_subjects: set[Ref] = set()
+    """Yield each URL's subject with its findings, or with the `known` ones that explain them."""
+    causes: dict[Ref, list[Finding]] = {}
+    for finding in known:
+        for ref in finding.refs if finding.code in symptoms.TRACED and not finding.is_minor else ():
+            causes.setdefault(ref, []).append(finding)
+    failing: set[tuple[Ref, str]] = set()
     checker = UrlChecker(tracer, context)
     for url in urls:
         for finding in checker.check(url):
-            # Report only the first failing URL of each object.
+            # Report only the first failing URL of each object, or of each user-written rule.
             if finding.code == codes.REQUEST_FAILS:
-                if url.subject in failing_subjects:
+                if (key := (url.subject, url.rule.name if url.rule else "")) in failing:
                     continue
-                failing_subjects.add(url.subject)
-            if explained.get(finding.code, set()).isdisjoint(finding.refs):
+                failing.add(key)
+            possible = _SYMPTOMS.get(finding.code, ())
+            related = (cause for ref in finding.refs for cause in causes.get(ref, ()))
+            explaining = [cause for cause in related if cause.code in possible]
+            if not explaining:
                 yield url.subject, finding
+            for cause in explaining:
+                if finding.failed_urls and findings.get_level(cause) == "warning":
+                    yield url.subject, replace(cause, failed_urls=finding.failed_urls)
     yield from ((finding.refs[0], finding) for finding in checker.written.iter_findings())

@@ -169,6 +169,9 @@ class WrittenRoutes:
                 self._fixes.setdefault(key, fix)
             elif corrected:
                 self._fixes.setdefault(key, f"rewrite {path} to {corrected}")
+            elif _lacks_slash(path, model):
+                fix = f"the rewrite yields {path}; end the replacement with a slash"
+                self._fixes.setdefault(key, fix)
         return False
 
     def _iter_received_paths(self, url: TracedUrl, model: Raw) -> Iterator[str | None]:
@@ -203,6 +206,12 @@ def _iter_candidates(url: TracedUrl, name: str, sample: str) -> Iterator[Request
     for path in dict.fromkeys((*model_paths, *prefixes, *combined)):
         if path.startswith("/"):
             yield replace(url.request, method="POST", path=path + separator + query)
+
+
+def _lacks_slash(path: str, model: Raw) -> bool:
+    """Return whether a rewrite has joined two segments of an inference path."""
+    cuts = (found.start() for found in re.finditer(r"(?<=\w)v\d/|(?<=/v\d)\w", path))
+    return any(model_servers.may_serve(f"{path[:cut]}/{path[cut:]}", model) for cut in cuts)
 
 
 def _has_regex(url: TracedUrl) -> bool:

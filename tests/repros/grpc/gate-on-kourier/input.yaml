@@ -3,6 +3,12 @@ kind: ConfigMap
 metadata: {name: config-network, namespace: knative-serving}
 data: {ingress-class: kourier.ingress.networking.knative.dev}
 ---
+apiVersion: v1
+kind: ConfigMap
+metadata: {name: inferenceservice-config, namespace: kserve}
+data:
+  ingress: '{"ingressGateway": "knative-serving/knative-ingress-gateway", "disableIstioVirtualHost": true}'
+---
 apiVersion: serving.kserve.io/v1beta1
 kind: InferenceService
 metadata:

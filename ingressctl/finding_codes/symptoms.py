@@ -101,3 +101,22 @@ PROTECTED_HOST_IS_OPEN = {
     codes.ACCESS_NOT_ENFORCEABLE,
     codes.SECURITY_POLICY_DETACHED,
 }
+
+TRACED = frozenset(
+    {
+        *_FORWARDING_IS_BROKEN - {codes.NETWORK_LAYER_NOT_INSTALLED},
+        *WRONG_BACKEND - {codes.TAG_SHARES_HOST},
+        codes.BACKEND_NOT_IN_INPUT,
+        codes.BACKEND_PORT_NOT_FOUND,
+        codes.DOMAIN_NOT_CLAIMED,
+        codes.GATEWAY_NOT_FOUND,
+        codes.HOST_NOT_REWRITTEN_FOR_KNATIVE,
+        codes.NO_MATCHING_LISTENER,
+        codes.REJECTED_BY_GATEWAY_CLASS,
+        codes.ROUTE_WITHOUT_GATEWAY,
+        codes.RULE_ORDER_UNKNOWN,
+        codes.SCHEME_DIFFERS_FROM_GATEWAY,
+        codes.UNREACHABLE_RULE,
+    }
+)
+"""The causes whose effect a trace shows. Such a warning is harm only if a request fails."""

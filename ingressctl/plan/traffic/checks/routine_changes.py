@@ -1,0 +1,117 @@
+"""Recognize the lost and opened URLs that do no harm, because they are what an edit is for."""
+
+from __future__ import annotations
+
+from ingressctl.api.annotations import keys
+from ingressctl.api.formats.mappings import get_mapping, omit_keys
+from ingressctl.api.kserve import inferenceservices
+from ingressctl.api.records import replace
+from ingressctl.api.refs import Raw, annotations_of, ref_of
+from ingressctl.core import backends
+from ingressctl.core.kinds import INFERENCE_GRAPH, SERVICE
+from ingressctl.core.source import cluster_local
+from ingressctl.plan.traffic.model import TrafficChange
+from ingressctl.plan.traffic.routing_state import RoutingState
+
+
+def is_routine(change: TrafficChange, before: RoutingState, after: RoutingState) -> bool:
+    """Return whether a change is a normal part of a release, or the purpose of a label."""
+    tests = (_ends_canary, _refuses_ignored_tag, _is_requested)
+    return any(test(change, before, after) for test in tests)
+
+
+def _is_requested(change: TrafficChange, before: RoutingState, after: RoutingState) -> bool:
+    """Return whether a change is the purpose of a visibility label that its owner gains."""
+    old, new = before.reader.get(change.owner), after.reader.get(change.owner)
+    if not (old and new and change.is_public):
+        return False
+    if change.kind == "public":
+        return change.owner.group_kind == INFERENCE_GRAPH and _is_published(old, new)
+    if change.kind != "lost" or change.before is None:
+        return False
+    if cluster_local.has_both_local_labels(new):
+        return True
+    services = (ref for ref in change.before.services if ref.group_kind == SERVICE)
+    found = filter(None, (backends.identify(ref, before.reader) for ref in services))
+    components = {item.component for item in found if item.owner == change.owner}
+    labels = (get_mapping(new, "spec", name, "labels") for name in components)
+    return bool(components) and all(map(cluster_local.has_any_local_label, labels))
+
+
+def _is_published(old: Raw, new: Raw) -> bool:
+    """Return whether the owner decides for a graph that was closed only because of its steps."""
+    was_decided = cluster_local.is_marked_private(old) or cluster_local.is_marked_exposed(old)
+    return not was_decided and cluster_local.is_marked_exposed(new)
+
+
+def _refuses_ignored_tag(change: TrafficChange, before: RoutingState, after: RoutingState) -> bool:
+    """Return whether only a tag header is refused, whose value selected no version before."""
+    request, old = change.request, change.before
+    if change.kind != "lost" or request is None or old is None or not request.headers:
+        return False
+    services = [change.owner]
+    if change.owner.group_kind == INFERENCE_GRAPH:  # it refuses the tags of the services it calls
+        services = list(map(ref_of, after.reader.list(inferenceservices.KIND)))
+    headers = set()
+    for service in services:
+        if (header := _get_tag_header(after.reader.get(service))) in request.headers:
+            earlier = before.reader.get(service)
+            if _get_tag_header(earlier) and request.headers[header] in _list_versions(earlier):
+                return False
+            headers.add(header)
+    untagged = replace(request, headers=omit_keys(request.headers, *headers), entry=old.gateway)
+    return bool(headers and after.resolve(untagged, provider=old.provider))
+
+
+def _get_tag_header(service: Raw | None) -> str:
+    """Return the header that selects a service's versions, or "" without tag routing."""
+    annotations = annotations_of(service or {})
+    if not inferenceservices.is_tag_routing_requested(annotations):
+        return ""
+    return (annotations.get(keys.TAG_HEADER) or inferenceservices.DEFAULT_TAG_HEADER).lower()
+
+
+def _list_versions(service: Raw | None) -> set[str]:
+    """Return the tags that tell a service's versions apart. A single version needs none."""
+    if get_mapping(service, "spec").get("canary"):
+        return {*_list_canaries(service), inferenceservices.STABLE_TAG}
+    return {"latest", inferenceservices.PREVIOUS_TAG} if _list_split_components(service) else set()
+
+
+def _ends_canary(change: TrafficChange, before: RoutingState, after: RoutingState) -> bool:
+    """Return whether the change only removes the host or header of a tag whose canary ended."""
+    owner = change.owner
+    if change.kind != "lost" or owner.group_kind != inferenceservices.KIND:
+        return False
+    old, new = before.reader.get(owner), after.reader.get(owner)
+    if new is None:
+        return False
+    tags = _list_canaries(old) - _list_canaries(new)
+    if old and (found := backends.identify_host(old, change.host, before.reader)).variant:
+        is_previous = found.role == "tag" and found.variant == inferenceservices.PREVIOUS_TAG
+        if found.variant in tags or (
+            is_previous and found.component not in _list_split_components(new)
+        ):
+            return True
+    return _is_tag_header_lost(change, tags, old, new)
+
+
+def _is_tag_header_lost(change: TrafficChange, tags: set[str], old: Raw | None, new: Raw) -> bool:
+    """All components share the header's values, so `prev` may end with any of their splits."""
+    still_split = _list_split_components(new)
+    if not still_split or _list_split_components(old) - still_split:
+        tags = tags | {inferenceservices.PREVIOUS_TAG}
+    return any(change.list_matched_headers(tag) for tag in tags)
+
+
+def _list_canaries(obj: Raw | None) -> set[str]:
+    """Return the tags that come and go with releases. A promoted canary keeps its own."""
+    service = inferenceservices.parse_lenient(obj) if obj else None
+    return set(service.list_variant_names() if service else ())
+
+
+def _list_split_components(service: Raw | None) -> set[str]:
+    """Return the Knative-mode components whose previous revision still gets traffic."""
+    spec = get_mapping(service, "spec")
+    percents = {name: get_mapping(spec, name).get("canaryTrafficPercent") for name in spec}
+    return {name for name, percent in percents.items() if percent not in (None, 100)}

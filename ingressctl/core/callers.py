@@ -6,6 +6,7 @@ from collections.abc import Iterator
 
 from ingressctl.api import calls
 from ingressctl.api.calls import Call
+from ingressctl.api.kserve.derived_names import ALIAS_SUFFIX
 from ingressctl.api.kserve.inferenceservices import InferenceService
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, controller_ref, ref_of
@@ -42,6 +43,18 @@ def list_callers(service: InferenceService, name: str, reader: Reader) -> Iterat
     )
     others = (call for call in found if call.ref != service.ref)
     yield from {(call.kind, call.ref, call.host): call for call in others}.values()
+
+
+def list_calling_graphs(service: InferenceService, reader: Reader) -> Iterator[Raw]:
+    """Yield the manifests of the graphs that reach a service, also through other graphs."""
+    names = [service.name, f"{service.name}{ALIAS_SUFFIX}"]
+    names += (service.object_name(component) for component, _ in service.components)
+    pending = [service.ref, *(Ref(*SERVICE, service.namespace, name) for name in names)]
+    for target in pending:
+        for call in reader.list_calls_to(target):
+            if call.kind == "graph" and call.ref not in pending:
+                pending += (call.ref, Ref(*SERVICE, *call.ref[2:]))
+                yield reader.get_manifest(call.ref) or {}
 
 
 def list_calls_to(target: Ref, reader: Reader) -> Iterator[Call]:

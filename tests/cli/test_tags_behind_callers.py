@@ -47,11 +47,11 @@ def build_graph(*names, **spec):
 
 @pytest.fixture
 def command(tmp_path):
-    def run_command(words, objects, before=(), provider="istio"):
+    def run_command(words, objects, before=(), provider="istio", setup="ingressctl"):
         for name, items in (("new", objects), ("old", before)):
             (tmp_path / f"{name}.yaml").write_text(yaml.safe_dump_all([builders.runtime(), *items]))
         files = ("-f", tmp_path / "new.yaml", "--against", tmp_path / "old.yaml")
-        return run(*words, *files, "--setup", "ingressctl", "--provider", provider)
+        return run(*words, *files, "--setup", setup, "--provider", provider)
 
     return run_command
 
@@ -151,12 +151,14 @@ def test_a_private_transformer_takes_the_header_at_its_service(command):
 
 
 @pytest.mark.parametrize("provider", ["istio", "gateway_api", "envoy", "contour"])
-def test_a_graph_that_drops_the_tag_refuses_it(command, provider):
+def test_a_graph_whose_router_is_kserves_refuses_the_tag_that_it_drops(command, provider):
     objects = [build(has_transformer=False), build_graph("iris")]
-    done = command(explain("http://chain-demo.example.com/", "blue"), objects, (), provider)
+    done = command(
+        explain("http://chain-demo.example.com/", "blue"), objects, (), provider, "beside"
+    )
     assert "The graph is not known to forward" in done.out
     assert "blue-iris-predictor-demo.example.com for blue" in done.out
-    checked = command(("check",), objects, (), provider)
+    checked = command(("check",), objects, (), provider, "beside")
     assert f"add {HEADER} to router.headers.propagate" in checked.out + checked.err
 
 

@@ -185,7 +185,7 @@ class Network:
         if not program.calls:
             return [Answer(message.share, 200, program.version, deployment)]
         answers = []
-        copied = (TAG_HEADER,) if program.version.startswith(FORWARDING) else ()
+        copied = (TAG_HEADER,) if program.version.startswith(FORWARDING) else program.forwarded
         headers = {name: text for name, text in message.headers.items() if name in copied}
         for host in program.calls:
             call = _Message(host, PREDICT, headers, False, message.share, message.hops + 1)

@@ -34,6 +34,8 @@ class Program:
     port: int
     port_name: str
     calls: tuple[str, ...]
+    forwarded: tuple[str, ...] = ()
+    """The headers that a router copies into its calls."""
 
 
 @dataclass(eq=False)
@@ -208,7 +210,11 @@ class Pods:
             calls = _list_called_hosts(flags["--graph-json"])
         version = (env.get("VERSION") or container["image"]) + env.get("SUFFIX", "")
         version += self.image_suffixes.get(container["image"], "")
-        return Program(version, port["containerPort"], port.get("name", ""), tuple(calls))
+        is_router = "--graph-file" in flags or "--graph-json" in flags
+        forwarded = (env.get("PROPAGATE_HEADERS") or "").lower().split(",") if is_router else ()
+        return Program(
+            version, port["containerPort"], port.get("name", ""), tuple(calls), tuple(forwarded)
+        )
 
     def _read_graph(self, namespace, pod):
         (name,) = (item["configMap"]["name"] for item in pod["volumes"] if "configMap" in item)

@@ -27,6 +27,10 @@ ROUTER_ANNOTATION = "ingressctl.dev/router-update"
 """Changes whenever KServe has to update the router of a graph."""
 UNPUBLISHED_ANNOTATION = "ingressctl.dev/unpublished"
 """Marks a graph that KServe left without a route, until ingressctl gives it one."""
+SOLE_VERSION_ANNOTATION = "ingressctl.dev/sole-version"
+"""Has the tags of the version that gets all of a service's untagged traffic."""
+TAGGED_STEPS_ANNOTATION = "ingressctl.dev/tagged-steps"
+"""Has the services to which all running routers of a graph deliver the tag header."""
 PRIVATE_STEPS_ANNOTATION = "ingressctl.dev/private-steps"
 """Has the `graph_privacy.record` of a graph."""
 _ANNOTATIONS = (READY_ANNOTATION, URL_ANNOTATION, STATUS_ANNOTATION, *rollback_status.ANNOTATIONS)
@@ -126,6 +130,8 @@ def _copy_records(stored: Status, desired: Status) -> Status:
     if request := annotations.get(ROUTER_ANNOTATION):  # removing it would only cost another write
         stored = annotate(stored, ROUTER_ANNOTATION, request)
     for key in (UNPUBLISHED_ANNOTATION, PRIVATE_STEPS_ANNOTATION, private_tags.ANNOTATION):
+        stored = annotate(stored, key, annotations.get(key, ""))
+    for key in (SOLE_VERSION_ANNOTATION, TAGGED_STEPS_ANNOTATION):
         stored = annotate(stored, key, annotations.get(key, ""))
     return stored
 

@@ -7,17 +7,18 @@ from contextlib import suppress
 from typing import TYPE_CHECKING
 from urllib.parse import urlsplit
 
+from ingressctl.api import calls
+from ingressctl.api.annotations.tag_header import read_tag_header
 from ingressctl.api.formats import urls
 from ingressctl.api.kserve import configmaps, inferencegraphs, inferenceservices
 from ingressctl.api.kserve.inferencegraphs import KIND, Fallback, Spec, Step
 from ingressctl.api.records import replace
-from ingressctl.api.refs import Raw, Ref, annotations_of, labels_of, ref_of
+from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.core import backends, naming
 from ingressctl.core.deferred import DeferredModule
 from ingressctl.core.kinds import KNATIVE_SERVICE
 from ingressctl.core.model import Service
 from ingressctl.core.provider import Provider
-from ingressctl.core.route_format import parse_service
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.core.status import route_status
@@ -28,8 +29,8 @@ from ingressctl.plan.routing import cluster_dns, component_calls
 from ingressctl.plan.routing.component_calls import Call
 from ingressctl.sources.kserve.common import configuration
 from ingressctl.sources.kserve.inferencegraph import router_pod, view
-from ingressctl.sources.kserve.inferenceservice import graph_tags, tags
-from ingressctl.sources.kserve.inferenceservice.alias import in_cluster
+from ingressctl.sources.kserve.inferenceservice.tags import graphs
+from ingressctl.sources.kserve.inferenceservice.workloads import split_bypass
 
 if TYPE_CHECKING:
     from ingressctl.sources.kserve.inferencegraph import targets
@@ -103,39 +104,49 @@ def resolve(
     resolved = targets.resolve(graph.ref, written, reader).spec
     spec = _map_spec(resolved, lambda step: _get_url_or_default(step, graph.namespace, settings))
     try:
-        propagate = router_pod.format_propagated_headers(configuration.load_router(reader), reader)
+        propagate = router_pod.format_propagated_headers(
+            obj, configuration.load_router(reader), reader
+        )
     except configmaps.ConfigError:
         propagate = None
     return ResolvedGraph(graph.ref, spec, propagate, graph.stopped)
 
 
 def list_canary_calls(backend: Service, reader: Reader) -> Iterator[tuple[Call, str]]:
-    """Yield a router's calls of Standard-mode services that have a canary, each with its path."""
-    graph = find_by_service(backend, reader.snapshot)
-    if graph is None or (spec := inferencegraphs.parse_lenient(graph)) is None:
+    """Yield each call of a service with a canary, and its path, by a router or those behind it."""
+    first = find_by_service(backend, reader.snapshot)
+    if first is None:
         return
     with suppress(configmaps.ConfigError):  # has its own finding
-        lost = {item.service for item in graph_tags.find_lost(spec, backend.namespace, reader)}
-        for url in list_urls(targets.resolve(ref_of(graph), spec, reader).spec):
-            host = urls.get_host(url)
-            if host and (call := _find_call(graph, host, reader)):
-                call = replace(call, tag_header="") if call.service in lost else call
-                yield call, urls.parse(url).path or "/"
+        lost = {item.service for item in graphs.find_lost(first, reader)}
+        reached = [first]
+        for graph in reached:
+            spec = inferencegraphs.parse_lenient(graph)
+            for url in list_urls(targets.resolve(ref_of(graph), spec, reader).spec) if spec else ():
+                host = urls.get_host(url)
+                nested = find_by_host(host, reader.snapshot, reader.settings)
+                if nested:
+                    reached += () if nested in reached else (nested,)
+                elif host and (call := _find_call(graph, host, reader)):
+                    call = replace(call, tag_header="") if call.service in lost else call
+                    yield call, urls.parse(url).path or "/"
 
 
 def _find_call(graph: Raw, host: str, reader: Reader) -> Call | None:
     """Return the call that reaches the predictor: the router's own, or that of a transformer."""
-    called = parse_service(host, ref_of(graph).namespace)
-    name = called.name.rpartition("-")[0]
-    obj = reader.get(Ref(*inferenceservices.KIND, called.namespace, name))
-    service = inferenceservices.parse_lenient(obj) if obj else None
-    if service is None or not service.canaries:
+    target = calls.parse_host(host, ref_of(graph).namespace)
+    found = backends.identify(target, reader) if target else None
+    service = (
+        inferenceservices.parse_lenient(obj) if found and (obj := reader.get(found.owner)) else None
+    )
+    if not (target and found and service and service.canaries):
         return None
-    if called.name not in (service.object_name("predictor"), in_cluster.get_route_name(service)):
-        return component_calls.find(Service(called.namespace, called.name), reader)
-    metadata = labels_of(graph), annotations_of(graph)
-    is_meshed = in_cluster.applies_mesh_routes(service, *metadata, reader)
-    return Call(service.ref, "router", host, is_meshed, tags.read_header(service).lower())
+    if found.component != "predictor":
+        return component_calls.find(Service(target.namespace, target.name), reader)
+    is_meshed = split_bypass.has_proxy(service, calls.Call("graph", ref_of(graph), target), reader)
+    return Call(
+        service.ref, "router", host, is_meshed, read_tag_header(service.annotations).lower()
+    )
 
 
 def _drop_extensions(spec: Spec) -> Spec:

@@ -9,10 +9,14 @@ from __future__ import annotations
 from contextlib import suppress
 
 from ingressctl.api import calls
+from ingressctl.api.annotations.tag_header import read_tag_header
 from ingressctl.api.formats.mappings import get_text
 from ingressctl.api.kserve import inferenceservices
 from ingressctl.api.kserve.configmaps import ConfigError
-from ingressctl.api.kserve.inferenceservices import OPTIONAL_COMPONENTS, InferenceService
+from ingressctl.api.kserve.inferenceservices import (
+    OPTIONAL_COMPONENTS,
+    InferenceService,
+)
 from ingressctl.api.records import Record, replace
 from ingressctl.api.refs import Ref
 from ingressctl.core import backends
@@ -22,8 +26,8 @@ from ingressctl.core.snapshot import Reader
 from ingressctl.core.table import Request
 from ingressctl.plan.routing import cluster_dns
 from ingressctl.plan.routing.gateway_topology import MESH, GatewayTopology
-from ingressctl.sources.kserve.inferenceservice import tag_forwarding, tags
 from ingressctl.sources.kserve.inferenceservice.alias import in_cluster
+from ingressctl.sources.kserve.inferenceservice.tags import transformers
 
 
 class Call(Record):
@@ -52,13 +56,13 @@ def find_for_component(service: InferenceService, component: str, reader: Reader
     if call is None or get_text(service.status, "deploymentMode") == "ModelMesh":
         return None
     host = f"{call.host}:{call.port}" if call.port else call.host
-    is_forwarding = component == "transformer" and tag_forwarding.is_declared(service)
+    is_forwarding = component == "transformer" and transformers.is_declared(service)
     return Call(
         service.ref,
         component,
         host or _get_default_host(service, component, reader),
         may_use_mesh=_has_proxy(service, component, reader),
-        tag_header=tags.read_header(service).lower() if is_forwarding else "",
+        tag_header=read_tag_header(service.annotations).lower() if is_forwarding else "",
     )
 
 

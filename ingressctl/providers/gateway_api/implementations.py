@@ -92,6 +92,12 @@ def identify(entry: str, route: Ref, reader: Reader) -> Implementation:
     return load_class(entry, reader).implementation
 
 
+def identify_reported(entry: str, route: Ref, reader: Reader) -> Implementation:
+    """Return the implementation that a stored route's status names for a Gateway."""
+    reported = _find_reported_controller(entry, route, reader)
+    return _BY_CONTROLLER.get(reported, gateway_features.GENERIC)
+
+
 def find_controller(entry: str, route: Ref, reader: Reader) -> str:
     """Return the controllerName behind a route's Gateway, or "" if it is unknown."""
     declared = get_text(_find_class(entry, reader)[1], "spec", "controllerName")

@@ -39,6 +39,6 @@ def _needs_action(route: Route, group: HostGroup, reader: Reader) -> bool:
     ref = Ref(*HTTP_ROUTE, route.ref.namespace, emit.get_object_name(route, group))
     return any(
         implementations.load_configured(entry.name, reader).needs_action
-        or implementations.identify(entry.name, ref, reader).needs_action
+        or implementations.identify_reported(entry.name, ref, reader).needs_action
         for entry in group.entries
     )

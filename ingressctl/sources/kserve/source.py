@@ -57,13 +57,12 @@ from ingressctl.sources.kserve.inferencegraph.scope import GRAPH_LABEL
 from ingressctl.sources.kserve.inferencegraph.view import GraphView
 from ingressctl.sources.kserve.inferenceservice import (
     claims,
-    direct_tags,
-    graph_tags,
     inference_paths,
     model_host,
     reconcile,
     views,
 )
+from ingressctl.sources.kserve.inferenceservice.tags import direct_routes, graphs
 from ingressctl.sources.kserve.inferenceservice.workloads import knative_traffic
 from ingressctl.sources.kserve.pods import ca_bundle, names
 
@@ -287,7 +286,7 @@ INFERENCE_SERVICE = Source(
         ),
         list_api_paths=inference_paths.list_api_paths,
         get_sample_request=inference_paths.get_path_and_method,
-        list_direct_routes=direct_tags.list_routes,
+        list_direct_routes=direct_routes.list_routes,
         find_stock_server=stock_servers.find,
         edit_canaries=canary_actions.apply,
         is_unexposed=_is_unexposed,
@@ -306,7 +305,7 @@ INFERENCE_SERVICE = Source(
 
 INFERENCE_GRAPH = Source(
     resource=_GRAPHS,
-    reconcile=partial(graph_reconcile.reconcile, refuse_tags=graph_tags.build_refusals),
+    reconcile=partial(graph_reconcile.reconcile, guard_tags=graphs.guard),
     permissions=permissions.allow_reconcile(_GRAPHS, OBJECTS),
     inputs=Inputs(
         # Only the routers' ConfigMaps are needed, and unrelated ones may be large.

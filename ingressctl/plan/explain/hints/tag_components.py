@@ -14,7 +14,7 @@ from ingressctl.plan.explain.hints import addressees
 from ingressctl.plan.explain.hints.hint import Hint
 from ingressctl.plan.explain.hints.tag_selectors import TagSelector
 from ingressctl.plan.explain.model import Leaf
-from ingressctl.sources.kserve.inferenceservice import tag_forwarding, tags
+from ingressctl.sources.kserve.inferenceservice.tags import names, transformers
 from ingressctl.sources.kserve.inferenceservice.workloads import split_bypass
 
 
@@ -89,7 +89,7 @@ def explain_caller(
 def find_forwarding_remedy(service: InferenceService, reader: Reader) -> str:
     """Return what a tag needs to pass the service's transformer, or ""."""
     with suppress(ConfigError):  # has its own finding
-        return tag_forwarding.describe_remedy(service, tags.get_mode(service), reader)
+        return transformers.describe_remedy(service, names.get_mode(service), reader)
     return ""
 
 

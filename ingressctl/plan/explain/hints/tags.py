@@ -9,6 +9,7 @@ from ingressctl.api.kserve import inferenceservices, rollouts
 from ingressctl.api.kserve.inferenceservices import (
     OPTIONAL_COMPONENTS,
     PREVIOUS_TAG,
+    STABLE_TAG,
     TAG_ANNOTATION,
     InferenceService,
     is_latest_tag_requested,
@@ -30,7 +31,6 @@ from ingressctl.plan.explain.hints import (
 from ingressctl.plan.explain.hints.hint import Hint
 from ingressctl.plan.explain.hints.tag_selectors import TagSelector
 from ingressctl.plan.explain.model import Leaf
-from ingressctl.sources.kserve.inferenceservice import variant_options
 
 LATEST_TAG = "latest"
 
@@ -197,12 +197,12 @@ def name_variants(service: InferenceService) -> dict[str, str]:
     names = {service.canary_name(item): str(item.predictor.name) for item in service.canaries}
     stable = service.object_name("predictor")
     # During a promotion, one backend is both the stable variant and a canary.
-    names[stable] = "" if stable in names else variant_options.STABLE
+    names[stable] = "" if stable in names else STABLE_TAG
     return names
 
 
 def _list_tags(service: InferenceService) -> tuple[str, ...]:
-    return (variant_options.STABLE, *(str(canary.predictor.name) for canary in service.canaries))
+    return (STABLE_TAG, *(str(canary.predictor.name) for canary in service.canaries))
 
 
 def _has_annotation(service: InferenceService, is_standard: bool) -> bool:

@@ -5,9 +5,11 @@ from __future__ import annotations
 import json
 from collections.abc import Iterable, Iterator, Mapping
 
+from ingressctl.api.annotations.tag_header import read_tag_header
 from ingressctl.api.knative import ingresses, keys, serving_config
+from ingressctl.api.kserve import inferenceservices, route_labels
 from ingressctl.api.records import Record
-from ingressctl.api.refs import Raw, Ref, labels_of, ref_of
+from ingressctl.api.refs import Raw, Ref, annotations_of, labels_of, ref_of
 from ingressctl.api.switches import Switch
 from ingressctl.core import remedies
 from ingressctl.core.results.outcome import Finding
@@ -116,11 +118,27 @@ class _PathBuilder:
     def build_paths(self, tag: str, *, is_public: bool) -> list[Raw]:
         base = self._build_path(tag)
         if not self._routes_by_header:
-            return [base]
+            return [base] if tag else [*self._iter_model_paths(), base]
         if tag:
             return [{**base, "appendHeaders": {TAG_HEADER: tag}}]
         default = {**base, "appendHeaders": {"Knative-Serving-Default-Route": "true"}}
         return [*self._iter_header_paths(is_public=is_public), default]
+
+    def _iter_model_paths(self) -> Iterator[Raw]:
+        """Yield a path for each public tag, if this is the predictor of a service with tags."""
+        route, reader = self._route, self._reads
+        owner = route_labels.find_owner(route)
+        is_predictor = labels_of(route).get("component") == "predictor"
+        is_enabled = reader.settings.replaces_serving and reader.is_enabled(Switch.TAG_ROUTING)
+        if not (owner and is_predictor and is_enabled):
+            return
+        annotations = annotations_of(reader.get_manifest(owner) or {})
+        if not inferenceservices.is_tag_routing_requested(annotations):
+            return
+        header = read_tag_header(annotations)
+        for tag, names in self._traffic.hosts.items():
+            if tag and not private_rules.is_placeholder_private(route, names.service, reader):
+                yield {"headers": {header: {"exact": tag}}, **self._build_path(tag)}
 
     def _iter_header_paths(self, *, is_public: bool) -> Iterator[Raw]:
         hidden = self._list_hidden_tags(is_public=is_public)

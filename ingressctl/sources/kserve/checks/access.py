@@ -8,7 +8,6 @@ from typing import TYPE_CHECKING
 
 from ingressctl.api import calls, limits
 from ingressctl.api.access import settings
-from ingressctl.api.admission.graphs import locations
 from ingressctl.api.kserve import inferencegraphs, inferenceservices
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, format_annotation_path, ref_of
@@ -24,10 +23,11 @@ from ingressctl.finding_codes import codes
 from ingressctl.sources.kserve.checks.context import KServeContext
 
 if TYPE_CHECKING:
+    from ingressctl.api.admission.graphs import locations
     from ingressctl.extensions.graph_privacy import publication
     from ingressctl.sources.kserve.inferencegraph import privacy
 else:
-    callees = DeferredModule("ingressctl.extensions.graph_privacy.callees")
+    locations = DeferredModule("ingressctl.api.admission.graphs.locations")
     publication = DeferredModule("ingressctl.extensions.graph_privacy.publication")
     privacy = DeferredModule("ingressctl.sources.kserve.inferencegraph.privacy")
 

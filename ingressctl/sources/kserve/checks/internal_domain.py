@@ -18,7 +18,7 @@ from ingressctl.core.snapshot import Reader
 from ingressctl.core.source import privacy_signs
 from ingressctl.core.source.cluster_local import has_any_local_label
 from ingressctl.finding_codes import codes
-from ingressctl.sources.kserve.inferenceservice.routes import component_hosts
+from ingressctl.sources.kserve.inferenceservice import component_hosts
 
 
 def check_service(service: InferenceService, reader: Reader) -> Finding | None:

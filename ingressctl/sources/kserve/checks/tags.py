@@ -12,7 +12,7 @@ from ingressctl.api.refs import Raw, ref_of
 from ingressctl.core.results.outcome import Finding
 from ingressctl.finding_codes import codes
 from ingressctl.sources.kserve.checks.context import KServeContext
-from ingressctl.sources.kserve.inferenceservice import graph_tags, tag_forwarding, tags
+from ingressctl.sources.kserve.inferenceservice.tags import graphs, names, transformers
 
 
 def check(context: KServeContext) -> Iterator[Finding]:
@@ -33,8 +33,8 @@ def _check_transformer(service: InferenceService, context: KServeContext) -> Ite
     has_canary = service.canaries or service.spec.predictor.canaryTrafficPercent is not None
     if service.spec.transformer is None or not (mode and has_canary):
         return
-    found = tags.read(service, mode, reader)
-    if found.is_enabled and (remedy := tag_forwarding.describe_remedy(service, mode, reader)):
+    found = names.read(service, mode, reader)
+    if found.is_enabled and (remedy := transformers.describe_remedy(service, mode, reader)):
         finding = Finding.of(
             codes.TAG_NOT_FORWARDED,
             service.ref,
@@ -44,12 +44,11 @@ def _check_transformer(service: InferenceService, context: KServeContext) -> Ite
             caller="transformer",
             remedy=remedy,
         )
-        yield finding.lower_if(not tag_forwarding.is_declared(service))
+        yield finding.lower_if(not transformers.is_declared(service))
 
 
 def _check_graph(graph: Raw, context: KServeContext) -> Iterator[Finding]:
-    ref, spec = ref_of(graph), inferencegraphs.parse_lenient(graph)
-    lost = graph_tags.find_lost(spec, ref.namespace, context.reader) if spec else ()
+    ref, lost = ref_of(graph), graphs.find_lost(graph, context.reader)
     for item in {item.service: item for item in lost}.values():
         yield Finding.of(
             codes.TAG_NOT_FORWARDED,

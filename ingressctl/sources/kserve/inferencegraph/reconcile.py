@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from datetime import datetime
+from functools import partial
 from typing import Any
 
 from ingressctl.api import limits
@@ -39,6 +41,7 @@ from ingressctl.sources.kserve.common import (
     knative_exposure,
     release_gaps,
 )
+from ingressctl.sources.kserve.common.router_headers import TagGuard
 from ingressctl.sources.kserve.inferencegraph import (
     autoscalers,
     compat_status,
@@ -55,21 +58,23 @@ from ingressctl.sources.kserve.inferencegraph import (
     view,
 )
 from ingressctl.sources.kserve.inferencegraph.route_phase import GraphRoutingResult
-from ingressctl.sources.kserve.inferencegraph.scope import GraphScope, RefuseTags, resolve_mode
+from ingressctl.sources.kserve.inferencegraph.scope import GraphScope, resolve_mode
 from ingressctl.sources.kserve.inferencegraph.status import PhaseResults
 from ingressctl.sources.kserve.inferencegraph.targets import UnresolvedTarget
 from ingressctl.sources.kserve.inferencegraph.view import GraphView
 
+GuardTags = Callable[[Raw, Reader, datetime], TagGuard]
+
 
 def reconcile(
-    obj: Raw, *, reader: Reader, now: datetime, refuse_tags: RefuseTags = lambda *_: ()
+    obj: Raw, *, reader: Reader, now: datetime, guard_tags: GuardTags = lambda *_: TagGuard()
 ) -> Outcome:
     """Return the desired objects, route and status of an InferenceGraph."""
-    outcome = privacy.report(obj, _reconcile(obj, reader, now, refuse_tags), reader, now)
+    outcome = privacy.report(obj, _reconcile(obj, reader, now, guard_tags), reader, now)
     return knative_exposure.report(obj, outcome, reader)
 
 
-def _reconcile(obj: Raw, reader: Reader, now: datetime, refuse_tags: RefuseTags) -> Outcome:
+def _reconcile(obj: Raw, reader: Reader, now: datetime, guard_tags: GuardTags) -> Outcome:
     try:
         graph = view.read(obj, reader)
     except FieldTypeError as error:
@@ -77,10 +82,14 @@ def _reconcile(obj: Raw, reader: Reader, now: datetime, refuse_tags: RefuseTags)
     if graph.leaving:
         return Outcome(keep=KEEP_ALL)
     try:
-        scope = replace(_build_scope(graph, reader), now=now, refuse_tags=refuse_tags)
+        scope = replace(_build_scope(graph, reader), now=now)
         if scope.mode == "Knative" and KNATIVE_SERVICE in reader.settings.absent:
             return _fail_without_knative(graph, reader)
-        outcome = _reconcile_stopped(scope) if graph.stopped else _reconcile_running(scope)
+        outcome = (
+            _reconcile_stopped(scope)
+            if graph.stopped
+            else _reconcile_running(scope, partial(guard_tags, obj, reader, now))
+        )
         return release_gaps.add_findings(outcome, obj, scope.mode, reader)
     except configmaps.ConfigError as error:
         return _fail(graph, reader, "InvalidConfiguration", str(error), "config")
@@ -112,7 +121,7 @@ def _load_router_config(reader: Reader) -> configmaps.RouterConfig:
         raise configmaps.ConfigError(f'KServe\'s controller fails with "{panic}"') from None
 
 
-def _reconcile_running(scope: GraphScope) -> Outcome:
+def _reconcile_running(scope: GraphScope, guard_tags: Callable[[], TagGuard]) -> Outcome:
     graph, reader = scope.graph, scope.reader
     detailed_status = reader.is_enabled(Switch.GRAPH_CONDITIONS)
     violations = validation.validate(graph, scope.mode, reader)
@@ -125,7 +134,7 @@ def _reconcile_running(scope: GraphScope) -> Outcome:
     if conflict:
         raise configmaps.ConfigError(conflict)
     _check_host(scope)
-    scope = replace(scope, spec=resolved.spec)
+    scope = replace(scope, spec=resolved.spec, tags=guard_tags())
     router = router_status.get_readiness(scope)
     route_result = _reconcile_route(scope, router)
     children = (
@@ -143,6 +152,9 @@ def _reconcile_running(scope: GraphScope) -> Outcome:
         new_status = status.build_status(scope, results)
     elif not scaler_errors:  # KServe fails before it writes the status
         new_status = compat_status.build_status(scope, route_result)
+    if new_status is not None and scope.tags.record:
+        key = route_status.TAGGED_STEPS_ANNOTATION
+        new_status = route_status.annotate(new_status, key, scope.tags.record)
     if new_status is not None and update.request:
         key = route_status.ROUTER_ANNOTATION
         new_status = route_status.annotate(new_status, key, update.request)

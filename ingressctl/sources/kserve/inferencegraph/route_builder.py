@@ -123,7 +123,7 @@ def _build_public_route(
     chosen = gateway_choice.select_entries(graph.raw, scope.mode, reader)
     entries = chosen or gateways.select_gateways(ingress, traits)
     labels, annotations = metadata.build_route_metadata(graph, scope.config, {}, provider, reader)
-    refusals = scope.refuse_tags(rule, scope.spec, graph.namespace, provider, reader)
+    refusals = scope.tags.build_rules(rule, provider)
     result = Route(
         ref=Ref(graph.ref.group, graph.ref.kind, graph.namespace, get_route_name(scope)),
         owner=graph.owner,

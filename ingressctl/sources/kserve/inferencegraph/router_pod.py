@@ -16,6 +16,7 @@ from ingressctl.api.refs import Raw
 from ingressctl.api.switches import Switch
 from ingressctl.core.kinds import CONFIG_MAP
 from ingressctl.core.snapshot import Reader
+from ingressctl.sources.kserve.common import router_headers
 from ingressctl.sources.kserve.inferencegraph import graph_json
 from ingressctl.sources.kserve.inferencegraph.scope import GRAPH_LABEL, GraphScope
 
@@ -47,7 +48,7 @@ def build_container(scope: GraphScope, stored: Raw | None) -> dict[str, Any]:
     if router.command:
         result["command"] = list(router.command)
     result["args"] = _build_args(scope, stored)
-    headers = format_propagated_headers(scope.router, scope.reader)
+    headers = format_propagated_headers(scope.graph.raw, scope.router, scope.reader)
     if headers is not None:  # the API server omits an empty value
         result["env"] = [{"name": HEADERS_VARIABLE, **({"value": headers} if headers else {})}]
     if scope.mounts_graph:
@@ -115,13 +116,16 @@ def _build_args(scope: GraphScope, stored: Raw | None) -> list[str]:
     return args if compat == "better" else [*args, "--compat", compat]
 
 
-def format_propagated_headers(router: RouterConfig, reader: Reader) -> str | None:
+def format_propagated_headers(graph: Raw, router: RouterConfig, reader: Reader) -> str | None:
     """Return the value of PROPAGATE_HEADERS, or None to omit the variable.
 
+    It has the configured patterns, and the tag headers of the services that the graph reaches.
     Compatibility switches fix two KServe problems. Empty patterns are dropped, because they would
     forward every header. The list is JSON-encoded if a pattern contains a comma.
     """
     names = router.headers.propagate
+    if added := router_headers.list_added_headers(graph, reader):
+        names = (*(names or ()), *added)
     if names is None:
         return None
     if reader.is_enabled(Switch.ROUTER_EMPTY_HEADER_LIST):

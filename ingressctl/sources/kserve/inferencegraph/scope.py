@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Mapping
 from datetime import datetime
 from typing import Any
 
@@ -12,19 +12,15 @@ from ingressctl.api.kserve.configmaps import IngressConfig, RouterConfig
 from ingressctl.api.kserve.inferencegraphs import Spec
 from ingressctl.api.refs import Ref
 from ingressctl.api.switches import Switch
-from ingressctl.core.model import Rule
 from ingressctl.core.snapshot import Kind, Reader
 from ingressctl.core.values import Value
 from ingressctl.sources.kserve.common import configuration, deployment_modes, metadata
 from ingressctl.sources.kserve.common.configuration import KServeConfig
+from ingressctl.sources.kserve.common.router_headers import TagGuard
 from ingressctl.sources.kserve.inferencegraph.view import GraphView
 
 GRAPH_LABEL = route_labels.GRAPH_LABEL
 KIND_LABEL = "serving.kserve.io/kind"
-
-
-RefuseTags = Callable[[Rule, Spec, str, str, Reader], Iterable[Rule]]
-"""Given a graph's rule, spec, namespace and provider, returns the rules for tags that it drops."""
 
 
 class GraphScope(Value, frozen=True):
@@ -38,7 +34,7 @@ class GraphScope(Value, frozen=True):
     spec: Spec
     now: datetime | None = None
     """The time of the reconcile, or None for a scope that only renders objects."""
-    refuse_tags: RefuseTags = lambda *_: ()
+    tags: TagGuard = TagGuard()
 
     @property
     def is_standard(self) -> bool:

@@ -29,9 +29,9 @@ from ingressctl.sources.kserve.common import (
     provider_moves,
     visibility,
 )
-from ingressctl.sources.kserve.inferenceservice import tags, views
+from ingressctl.sources.kserve.inferenceservice import component_hosts, views
 from ingressctl.sources.kserve.inferenceservice.reconcile import should_skip_update
-from ingressctl.sources.kserve.inferenceservice.routes import component_hosts
+from ingressctl.sources.kserve.inferenceservice.tags import names
 
 
 def list_claims(obj: Raw, reader: Reader) -> tuple[Claim, ...]:
@@ -113,7 +113,7 @@ def _iter_standard_hosts(
             continue
         name = component_hosts.get_template_name(service, component, provider, reader)
         yield domain_templates.render_host(service, name, ingress, reader)
-    yield from tags.read(service, "Standard", reader).hosts.values()
+    yield from names.read(service, "Standard", reader).hosts.values()
 
 
 def _iter_knative_hosts(

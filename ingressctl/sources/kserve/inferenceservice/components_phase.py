@@ -28,11 +28,13 @@ from ingressctl.sources.kserve.inferenceservice.status import (
     ignored_canaries,
     workload_status,
 )
+from ingressctl.sources.kserve.inferenceservice.tags import delivery, sole_version
 from ingressctl.sources.kserve.inferenceservice.workloads import (
     bypassed_canaries,
     component_objects,
     handover,
     predictors,
+    split_bypass,
     stale_workloads,
 )
 
@@ -56,6 +58,10 @@ def reconcile(scope: ServiceScope, now: datetime) -> ComponentsResult:
     else:
         result.deletes = _list_stale_workloads(scope, result)
     handover.reconcile(scope, result, now)  # some of those must stay while they serve
+    if scope.is_standard and not result.errors:
+        sole_version.update(
+            scope, now, is_needed=delivery.may_drop_tags(scope.service, scope.reader)
+        )
     bypassed_canaries.report(scope)
     return result
 
@@ -85,8 +91,19 @@ def _add_transformer_or_explainer(
 ) -> None:
     raw = scope.get_component_spec(name)
     storage_uris.check(scope, result, name, raw)
-    pod = transformer_explainer.build_pod(name, raw, component, scope)
+    canary = _find_explained_canary(scope) if name == "explainer" and scope.is_standard else ""
+    pod = transformer_explainer.build_pod(name, raw, component, scope, canary)
     component_objects.add_component(scope, result, name, pod, raw, replicas=component.minReplicas)
+
+
+def _find_explained_canary(scope: ServiceScope) -> str:
+    """Return the canary with all traffic. The draft does not list the promoted ones yet."""
+    leaving = handover.list_stored_leaving_canaries(scope)
+    statuses = [workload_status.build_canary_status(canary, ready=True) for canary in leaving]
+    statuses += scope.draft.fields.get("canaryStatuses") or ()
+    return split_bypass.find_explained_canary(
+        scope.service, {"canaryStatuses": statuses}, scope.reader
+    )
 
 
 def _list_stale_workloads(scope: ServiceScope, result: ComponentsResult) -> tuple[Ref, ...]:

@@ -8,7 +8,7 @@ from typing import Any
 from urllib.parse import urlsplit, urlunsplit
 
 from ingressctl.api.kserve.configmaps import IngressConfig
-from ingressctl.api.kserve.inferenceservices import Canary, InferenceService
+from ingressctl.api.kserve.inferenceservices import DEFAULT_TAG_HEADER, Canary, InferenceService
 from ingressctl.api.kserve.rollout_sizes import Scale
 from ingressctl.api.records import replace
 from ingressctl.api.switches import Switch
@@ -26,7 +26,6 @@ from ingressctl.sources.kserve.common.configuration import KServeConfig
 from ingressctl.sources.kserve.inferenceservice import readiness
 from ingressctl.sources.kserve.inferenceservice.alias.alias_waits import NO_WAIT, AliasWait
 from ingressctl.sources.kserve.inferenceservice.alias.local_gateway import LocalGateway, Obstacle
-from ingressctl.sources.kserve.inferenceservice.tags import Tags
 from ingressctl.sources.kserve.inferenceservice.variant_options import VariantOptions
 
 DEPENDENTS = ("PredictorReady", "IngressReady")
@@ -121,13 +120,34 @@ class Forwarding(Value, frozen=True):
     check_readiness: Callable[[Route], Readiness]
 
 
+class Tags(Value, frozen=True):
+    """How a service's tags are routed: for which components, by which header and at which hosts.
+
+    The tags' names are `stable` and those of the variants. In Knative mode, they come from the
+    components' traffic instead; see `tags.knative_rules`.
+    """
+
+    is_enabled: bool = False
+    """Whether the service itself has tag routing."""
+    components: frozenset[str] = frozenset()
+    """The components that have it. In Knative mode, a component's own annotation overrides."""
+    header: str = DEFAULT_TAG_HEADER
+    hosts: Mapping[str, str] = {}
+    """In Standard mode, the public host of each tag, whether its pods are ready or not."""
+    findings: tuple[Finding, ...] = ()
+    """One finding for each tag that cannot have a host."""
+
+
 class TagCallers(Value, frozen=True):
     """What the transformer, the explainer and graphs do with the service's tag header."""
 
     is_forwarded: bool = False
     """Whether the transformer forwards it. In Knative mode, that describes only its spec."""
     does_revision_forward: Callable[[str], bool] = lambda _: False
-    is_explainer_stable: bool = False
+    delivered: Mapping[str, frozenset[str]] = {}
+    """In Standard mode, the tags that pass each component although it drops the header."""
+    has_public_graph: bool = False
+    """Whether a graph may pass on the tag of a client outside the cluster."""
     has_foreign_tags: bool = False
     """Whether a graph may send the service a tag that is meant for another step."""
     gateway: LocalGateway | Obstacle | None = None

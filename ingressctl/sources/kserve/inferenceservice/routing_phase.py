@@ -10,7 +10,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 
 from ingressctl.api import model_host
-from ingressctl.api.kserve.inferenceservices import InferenceService
+from ingressctl.api.kserve.inferenceservices import OPTIONAL_COMPONENTS, InferenceService
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw
 from ingressctl.api.switches import Switch
@@ -26,13 +26,7 @@ from ingressctl.sources.kserve.common import (
     knative_moves,
     provider_moves,
 )
-from ingressctl.sources.kserve.inferenceservice import (
-    graph_tags,
-    stopping,
-    tag_forwarding,
-    tags,
-    variant_options,
-)
+from ingressctl.sources.kserve.inferenceservice import stopping, variant_options
 from ingressctl.sources.kserve.inferenceservice.reconcile_state import (
     Forwarding,
     RoutingContext,
@@ -46,7 +40,7 @@ from ingressctl.sources.kserve.inferenceservice.routes import (
     standard_mode,
     standard_status,
 )
-from ingressctl.sources.kserve.inferenceservice.workloads import split_bypass
+from ingressctl.sources.kserve.inferenceservice.tags import delivery, graphs, names, transformers
 
 
 def run_routing_phase(
@@ -76,7 +70,7 @@ def run_routing_phase(
         labels,
         draft,
         reader.over(desired_services),
-        tags=tags.read(service, deployment_mode, reader),
+        tags=names.read(service, deployment_mode, reader),
         variants=variant_options.parse(service, reader),
     )
     context = _attach_extensions(context)
@@ -117,22 +111,26 @@ def _attach_extensions(context: RoutingContext) -> RoutingContext:
 
 def _read_tag_callers(context: RoutingContext, mode: str) -> TagCallers:
     service, reader = context.service, context.reader
-    gateway = None if mode == "Standard" else tag_forwarding.find_knative_gateway(service, reader)
+    gateway = None if mode == "Standard" else transformers.find_knative_gateway(service, reader)
     if not context.tags.components and not context.tags.is_enabled:
         return TagCallers(gateway=gateway)
-    has_foreign_tags = graph_tags.shares_graph_with_canary(service, reader)
+    has_foreign_tags = graphs.shares_graph_with_canary(service, reader)
     if mode == "Standard":
         return TagCallers(
-            is_forwarded=tag_forwarding.does_deployment_forward(service, reader),
-            is_explainer_stable=split_bypass.is_explainer_stable(service, reader),
+            is_forwarded=transformers.does_deployment_forward(service, reader),
+            delivered={
+                name: delivery.list_for_component(service, name, context.draft.fields, reader)
+                for name in OPTIONAL_COMPONENTS
+            },
             has_foreign_tags=has_foreign_tags,
         )
     return TagCallers(
-        is_forwarded=tag_forwarding.is_declared(service),
-        does_revision_forward=lambda name: tag_forwarding.does_revision_forward(
+        is_forwarded=transformers.is_declared(service),
+        does_revision_forward=lambda name: transformers.does_revision_forward(
             name, service, reader
         ),
         has_foreign_tags=has_foreign_tags,
+        has_public_graph=graphs.has_public_graph(service, reader),
         gateway=gateway,
     )
 

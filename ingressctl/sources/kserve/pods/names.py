@@ -17,8 +17,6 @@ MODEL_PATH = "/mnt/models"
 CONFIG_PATH = "/mnt/configs"
 MODEL_VOLUME = "kserve-provision-location"
 
-HEADERS_VARIABLE = "PROPAGATE_HEADERS"
-"""Lists the request headers that a transformer copies into its calls."""
 
 INTERNAL = "internal.serving.kserve.io/"
 """The prefix of the annotations that the controller sets for the pod webhook."""

@@ -9,6 +9,7 @@ import re
 from collections.abc import Iterable, Mapping, Sequence
 from datetime import datetime, timedelta
 
+from ingressctl.api import containers
 from ingressctl.api.formats.mappings import get_mapping, get_text, list_items, select_keys
 from ingressctl.api.formats.merge_patch import apply_merge_patch
 from ingressctl.api.formats.timestamps import parse_timestamp
@@ -237,7 +238,7 @@ def _find_hang(containers: Sequence[Raw], pod_status: Raw, probe_seconds: float)
 
 
 def trim_pod(pod: Raw) -> Raw | None:
-    """Reduce a model's pod to its health, its failure to load, and the headers that it forwards."""
+    """Reduce a model's pod to its health, its failure to load, and the call that it makes."""
     if names.SERVICE_LABEL not in labels_of(pod):
         return None
     status = get_mapping(pod, "status")
@@ -256,16 +257,19 @@ def trim_pod(pod: Raw) -> Raw | None:
         "containerStatuses": [select_keys(item, *_CONTAINER_FIELDS) for item in containers],
     }
     health = {"apiVersion": "v1", "kind": "Pod", "metadata": metadata, "status": kept}
-    if spec := trim_spec(pod):
+    if spec := _trim_spec(pod):
         health["spec"] = spec
     trimmed: Raw = apply_merge_patch(download_failures.trim_pod(pod) or {}, health)
     return trimmed
 
 
-def trim_spec(pod: Raw) -> Raw:
-    """Reduce a pod's spec to the container that forwards headers, with its arguments."""
-    for container in list_items(get_mapping(pod, "spec"), "containers"):
-        variables = list_items(container, "env")
-        if env := [item for item in variables if item.get("name") == names.HEADERS_VARIABLE]:
-            return {"containers": [{**select_keys(container, "command", "args"), "env": env}]}
-    return {}
+def _trim_spec(pod: Raw) -> Raw:
+    """Reduce the spec of a transformer's or an explainer's pod to its host and headers."""
+    container: Raw = next(iter(list_items(get_mapping(pod, "spec"), "containers")), {})
+    host = containers.get_flag(container, "predictor_host")
+    env = [
+        item
+        for item in list_items(container, "env")
+        if item.get("name") == containers.HEADERS_VARIABLE
+    ]
+    return {"containers": [{"args": [containers.PREDICTOR_HOST, host], "env": env}]} if host else {}

@@ -17,11 +17,16 @@ from ingressctl.sources.kserve.inferenceservice.podspec.pods import ISVC_NAME, M
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
 
 
-def build_pod(component: str, raw: Raw, typed: Component, scope: ServiceScope) -> ComponentPod:
-    """Return the pod of a transformer or explainer. Raises ConfigError."""
+def build_pod(
+    component: str, raw: Raw, typed: Component, scope: ServiceScope, canary: str = ""
+) -> ComponentPod:
+    """Return the pod of a transformer or explainer. Raises ConfigError.
+
+    `canary` is the Service that an explainer calls in place of the predictor's.
+    """
     service, reader = scope.service, scope.reader
     containers = tuple(raw.get("containers") or ()) or ({},)
-    predictor = scope.draft.former or service.object_name("predictor")
+    predictor = canary or scope.draft.former or service.object_name("predictor")
     if scope.is_standard and not scope.draft.alias_wait.holds_callers:
         predictor = in_cluster.resolve_service_name(service, component, predictor, reader)
     default_args = _build_default_args(typed, service, predictor)

@@ -2,20 +2,17 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator
 
-from ingressctl.api.kserve.inferenceservices import Canary
+from ingressctl.api.kserve.inferenceservices import STABLE_TAG, Canary
 from ingressctl.api.kserve.releases import Feature
 from ingressctl.api.records import replace
 from ingressctl.api.switches import Switch
 from ingressctl.core.model import Rule, Service, WeightedBackend
-from ingressctl.sources.kserve.inferenceservice import (
-    service_ports,
-    tags,
-    variant_options,
-)
+from ingressctl.sources.kserve.inferenceservice import service_ports, variant_options
 from ingressctl.sources.kserve.inferenceservice.reconcile_state import RoutingContext
-from ingressctl.sources.kserve.inferenceservice.routes import tag_headers, variant_rules
+from ingressctl.sources.kserve.inferenceservice.routes import variant_rules
+from ingressctl.sources.kserve.inferenceservice.tags import standard_rules
 from ingressctl.sources.kserve.inferenceservice.workloads import canary_updates
 
 
@@ -50,32 +47,18 @@ def apply_weights(rules: tuple[Rule, ...], context: RoutingContext) -> tuple[Rul
     expanded: list[Rule] = []
     for rule in weighted:
         variants = _name_splits(rule, context)
-        if context.tags.is_enabled:
-            expanded += _build_header_rules(rule, variants, context)
+        if context.tags.is_enabled and variants:
+            expanded += standard_rules.build_predictor_rules(rule, variants, context)
+        else:
+            expanded += build_component_tag_rules(rule, context)
         expanded += variant_rules.expand(rule, variants, context)
     return tuple(expanded)
 
 
-def _build_header_rules(
-    rule: Rule, variants: Mapping[str, WeightedBackend], context: RoutingContext
-) -> Iterator[Rule]:
-    if variants:
-        tagged = [variant_rules.build_tag_rule(rule, *item, context) for item in variants.items()]
-        return tag_headers.select(rule, tagged, context)
-    component, hosts = rule.splits[0].role, _list_tag_hosts(context)
-    callers = context.tag_callers
-    if len(hosts) == 1 or (component == "transformer" and callers.is_forwarded):
-        tagged = [tag_headers.build_forwarding_rule(rule, tag) for tag in hosts]
-        return tag_headers.select(rule, tagged, context)
-    is_stable = component == "explainer" and callers.is_explainer_stable
-    tagged = [tag_headers.build_forwarding_rule(rule, variant_options.STABLE)] if is_stable else []
-    return tag_headers.select(rule, tagged, context, tag_headers.format_redirect(component, hosts))
-
-
-def _list_tag_hosts(context: RoutingContext) -> dict[str, str]:
-    """Return the host of each ready variant. A private one has only that of its Service."""
-    local = tags.list_service_hosts(context.service, list_ready_canaries(context), context.reader)
-    return {tag: context.tags.hosts.get(tag, host) for tag, host in local.items()}
+def build_component_tag_rules(rule: Rule, context: RoutingContext) -> Iterator[Rule]:
+    """Yield the rules for the tag header that precede a transformer's or an explainer's."""
+    if context.tags.is_enabled:
+        yield from standard_rules.build_component_rules(rule, list_ready_canaries(context), context)
 
 
 def list_variants(rule: Rule, context: RoutingContext) -> dict[str, WeightedBackend]:
@@ -86,7 +69,7 @@ def list_variants(rule: Rule, context: RoutingContext) -> dict[str, WeightedBack
 def _name_splits(rule: Rule, context: RoutingContext) -> dict[str, WeightedBackend]:
     if not rule.splits or rule.splits[0].role != "stable":
         return {}
-    variants = {variant_options.STABLE: rule.splits[0]}
+    variants = {STABLE_TAG: rule.splits[0]}
     for canary, split in zip(list_ready_canaries(context), rule.splits[1:], strict=True):
         # A removed canary that is still serving may be named "stable".
         variants.setdefault(str(canary.predictor.name), split)

@@ -14,11 +14,8 @@ from ingressctl.sources.kserve.inferenceservice import readiness, service_ports
 from ingressctl.sources.kserve.inferenceservice.alias import in_cluster
 from ingressctl.sources.kserve.inferenceservice.alias.local_gateway import LocalGateway, Obstacle
 from ingressctl.sources.kserve.inferenceservice.reconcile_state import RoutingContext
-from ingressctl.sources.kserve.inferenceservice.routes import (
-    canary_weights,
-    standard_routes,
-    tag_headers,
-)
+from ingressctl.sources.kserve.inferenceservice.routes import canary_weights, standard_routes
+from ingressctl.sources.kserve.inferenceservice.tags import header_rules
 
 _GRPC_SUFFIX = "grpc"
 
@@ -137,7 +134,7 @@ def _split_rules(rules: tuple[Rule, ...], context: RoutingContext) -> tuple[Rule
     if context.service.spec.transformer is not None and context.variants.cookie:
         # Its HTTP client keeps cookies, so each of its pods would stick to one variant.
         context = replace(context, variants=replace(context.variants, cookie=""))
-    return tag_headers.admit_other_steps(canary_weights.apply_weights(rules, context), context)
+    return header_rules.admit_other_steps(canary_weights.apply_weights(rules, context), context)
 
 
 def _judge(route: Route, gateway: LocalGateway, context: RoutingContext) -> Readiness:

@@ -22,16 +22,12 @@ from ingressctl.core.status import stored_routes
 from ingressctl.core.status.conditions import Status, get_status
 from ingressctl.core.values import Value
 from ingressctl.sources.kserve.common import claim_priority, domain_templates, visibility
-from ingressctl.sources.kserve.inferenceservice import readiness
+from ingressctl.sources.kserve.inferenceservice import component_hosts, readiness
 from ingressctl.sources.kserve.inferenceservice.alias import in_cluster
 from ingressctl.sources.kserve.inferenceservice.alias.local_gateway import Obstacle
 from ingressctl.sources.kserve.inferenceservice.reconcile_state import RoutingContext
-from ingressctl.sources.kserve.inferenceservice.routes import (
-    component_hosts,
-    knative_routes,
-    knative_tags,
-    variant_rules,
-)
+from ingressctl.sources.kserve.inferenceservice.routes import knative_routes, variant_rules
+from ingressctl.sources.kserve.inferenceservice.tags import knative_rules
 
 
 class Selection(Value, frozen=True):
@@ -109,7 +105,7 @@ def _select_own_route(whole: RoutingContext) -> Selection:
 
 
 def _has_outdated_tags(context: RoutingContext) -> bool:
-    return knative_tags.has_withdrawn_tag(context) or knative_tags.must_refuse_tags(context)
+    return knative_rules.has_withdrawn_tag(context) or knative_rules.must_refuse_tags(context)
 
 
 def _keep_stored_route(selection: Selection) -> Selection:

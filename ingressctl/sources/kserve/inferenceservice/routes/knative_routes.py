@@ -45,16 +45,12 @@ from ingressctl.sources.kserve.common import (
     provider_moves,
     public_access,
 )
+from ingressctl.sources.kserve.inferenceservice import component_hosts
 from ingressctl.sources.kserve.inferenceservice.alias import in_cluster
 from ingressctl.sources.kserve.inferenceservice.alias.local_gateway import LocalGateway
 from ingressctl.sources.kserve.inferenceservice.reconcile_state import RoutingContext
-from ingressctl.sources.kserve.inferenceservice.routes import (
-    component_hosts,
-    knative_tags,
-    patterns,
-    route_names,
-    tag_headers,
-)
+from ingressctl.sources.kserve.inferenceservice.routes import patterns, route_names
+from ingressctl.sources.kserve.inferenceservice.tags import header_rules, knative_rules
 
 GATEWAY_PORT = 80
 
@@ -107,9 +103,9 @@ def build_predictor_alias(context: RoutingContext, gateway: LocalGateway) -> Rou
     )
     untagged = [rule for rule in rules if not rule.pinned]
     rules = tuple(
-        item for rule in untagged for item in knative_tags.expand_for_alias(rule, context)
+        item for rule in untagged for item in knative_rules.expand_for_alias(rule, context)
     )
-    rules = tag_headers.admit_other_steps(rules, context)
+    rules = header_rules.admit_other_steps(rules, context)
     entry = GatewayRef("gateway", gateway.name, reach="local")
     labels, annotations = metadata.build_route_metadata(
         service, context.config, context.labels, context.provider, reader
@@ -132,7 +128,7 @@ def _build_groups(context: RoutingContext, exposure: Exposure) -> tuple[HostGrou
         HostGroup(
             domain_templates.list_internal_hosts(context.service, context.reader),
             _list_local_gateways(context),
-            tag_headers.admit_other_steps(rules, context),
+            knative_rules.adapt_to_graphs(rules, context),
         )
     ]
     if private_hosts.has_private_explainer(context.service.raw, context.reader):
@@ -194,7 +190,7 @@ def _build_component_groups(
                 service.object_name(component), service.namespace, reader=context.reader, tag=tag
             )
             rules = tuple(
-                knative_tags.rewrite_host(rule, local) for rule in rules if not rule.pinned
+                knative_rules.rewrite_host(rule, local) for rule in rules if not rule.pinned
             )
         name = Host(host, origin="tag" if tag else "template")
         suffix = f"{component}-{tag}" if tag else component
@@ -343,7 +339,7 @@ def _build_rules(
         retries=Retries(0) if reader.is_enabled(Switch.DISABLE_DEFAULT_RETRIES) else None,
         reason=f"{component} of {service.namespace}/{service.name} by Knative's local gateway",
     )
-    return knative_tags.expand(rule, component, context)
+    return knative_rules.expand(rule, component, context)
 
 
 def _select_local_gateway(context: RoutingContext, component: str) -> External:

@@ -16,11 +16,10 @@ from ingressctl.core.results.gateway_waits import GatewayWait
 from ingressctl.core.results.outcome import KEEP_ALL, Finding, PrunePolicy
 from ingressctl.core.values import Value
 from ingressctl.sources.kserve.common import ingress_extras, private_hosts, visibility
-from ingressctl.sources.kserve.inferenceservice import readiness
+from ingressctl.sources.kserve.inferenceservice import component_hosts, readiness
 from ingressctl.sources.kserve.inferenceservice.reconcile_state import RoutingContext
 from ingressctl.sources.kserve.inferenceservice.routes import (
     compat_ingress,
-    component_hosts,
     in_cluster_routes,
     standard_routes,
     variant_rules,

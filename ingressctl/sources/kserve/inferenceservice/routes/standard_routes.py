@@ -34,14 +34,10 @@ from ingressctl.sources.kserve.common import (
     previous_hosts,
     public_access,
 )
-from ingressctl.sources.kserve.inferenceservice import service_ports
+from ingressctl.sources.kserve.inferenceservice import component_hosts, service_ports
 from ingressctl.sources.kserve.inferenceservice.reconcile_state import RoutingContext
-from ingressctl.sources.kserve.inferenceservice.routes import (
-    canary_weights,
-    component_hosts,
-    patterns,
-    tag_hosts,
-)
+from ingressctl.sources.kserve.inferenceservice.routes import canary_weights, patterns
+from ingressctl.sources.kserve.inferenceservice.tags import standard_rules
 from ingressctl.sources.kserve.inferenceservice.workloads.grace_periods import DEFAULT_TIMEOUT
 
 ROLES: dict[str, Role] = {
@@ -69,8 +65,19 @@ def build_component_route(context: RoutingContext, component: str) -> Route:
     rules = build_protocol_rules(context, component)
     tagged: tuple[HostGroup, ...] = ()
     if component == "predictor":
-        tagged = tuple(tag_hosts.build_groups(rules, context))
+        variants = [
+            (rule, canary_weights.list_variants(rule, context))
+            for rule in rules
+            if context.tags.hosts
+        ]
+        tagged = tuple(standard_rules.build_host_groups(variants, context))
         rules = canary_weights.apply_weights(rules, context)
+    else:
+        rules = tuple(
+            item
+            for rule in rules
+            for item in (*canary_weights.build_component_tag_rules(rule, context), rule)
+        )
     stored = (context.service.status.get("components") or {}).get(component) or {}
     names = (Host(host), *_list_inherited_hosts(context, component))
     names = (*names, *_list_former_hosts(context, stored.get("url"), [name.name for name in names]))

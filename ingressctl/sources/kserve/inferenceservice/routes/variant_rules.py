@@ -1,4 +1,4 @@
-"""Add tags, sticky cookies and mirrors to a rule that splits traffic between variants.
+"""Add sticky cookies and mirrors to a rule that splits traffic between variants.
 
 A derived rule is the original plus one header match, and is placed directly before it. It thus wins
 both where the first match applies and where the most specific one does (Gateway API).
@@ -16,6 +16,7 @@ from ingressctl.core.provider import Capability
 from ingressctl.core.results.outcome import Finding
 from ingressctl.finding_codes import codes
 from ingressctl.sources.kserve.inferenceservice.reconcile_state import RoutingContext
+from ingressctl.sources.kserve.inferenceservice.tags import header_rules
 from ingressctl.sources.kserve.inferenceservice.variant_options import VariantOptions
 
 _STICKY: tuple[Capability, ...] = ("weights", "header-match", "response-headers")
@@ -36,25 +37,16 @@ def expand(
             if name in variants
         )
         rule = replace(rule, mirrors=mirrors)
-    labeled = {split: _add_variant_header(split, name, context) for name, split in variants.items()}
+    labeled = {
+        split: header_rules.add_variant_header(split, name, context)
+        for name, split in variants.items()
+    }
     for name, split in _select_sticky(variants, options, context).items():
         yield _build_sticky_rule(rule, name, labeled[split], options.cookie)
         labeled[split] = replace(labeled[split], cookie=_format_cookie(rule, name, options))
     if context.tags.is_enabled or options.cookie:
         rule = replace(rule, splits=tuple(labeled.get(split, split) for split in rule.splits))
     yield rule
-
-
-def build_tag_rule(rule: Rule, tag: str, split: WeightedBackend, context: RoutingContext) -> Rule:
-    """Return a copy of the rule that sends all its requests to one variant."""
-    return replace(
-        rule,
-        name=f"tag-{tag}-{rule.name}",
-        splits=(_add_variant_header(replace(split, weight=None), tag, context),),
-        reason=f"tag {tag} of {rule.reason}",
-        pinned=True,
-        tag=tag,
-    )
 
 
 def report_unsupported(context: RoutingContext) -> Iterator[Finding]:
@@ -80,20 +72,6 @@ def report_unsupported(context: RoutingContext) -> Iterator[Finding]:
             )
 
 
-def _add_variant_header(
-    split: WeightedBackend, name: str, context: RoutingContext
-) -> WeightedBackend:
-    if not context.supports("response-headers"):
-        return split
-    return replace(split, response_headers=((VARIANT_HEADER, name),))
-
-
-def require_header(rule: Rule, header: HeaderMatch) -> Rule:
-    """Return the rule for only those of its requests that have the header."""
-    matches = tuple(replace(match, headers=(*match.headers, header)) for match in rule.matches)
-    return replace(rule, matches=matches)
-
-
 def _select_sticky(
     variants: Mapping[str, WeightedBackend], options: VariantOptions, context: RoutingContext
 ) -> Mapping[str, WeightedBackend]:
@@ -112,7 +90,7 @@ def _build_sticky_rule(rule: Rule, name: str, split: WeightedBackend, cookie: st
     # Gateways join repeated HTTP/1.1 Cookie headers with a comma.
     pattern = f"^(.*[;,] *)?{cookie}={re.escape(name)}([;,].*)?$"
     return replace(
-        require_header(rule, HeaderMatch("cookie", "regex", pattern)),
+        header_rules.require_header(rule, HeaderMatch("cookie", "regex", pattern)),
         name=f"sticky-{name}-{rule.name}",
         splits=(replace(split, weight=None),),
         mirrors=tuple(mirror for mirror in rule.mirrors if mirror.target != split.target),

@@ -4,14 +4,16 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ingressctl.api.kserve.inferenceservices import TAG_ANNOTATION, InferenceService
+from ingressctl.api.kserve.inferenceservices import STABLE_TAG, TAG_ANNOTATION, InferenceService
 from ingressctl.api.refs import format_annotation_path
 from ingressctl.api.refusals import FieldError
 from ingressctl.api.switches import Switch
 from ingressctl.core import control_annotations, findings, remedies
 from ingressctl.core.passes import ownership
 from ingressctl.core.snapshot import Reader
-from ingressctl.sources.kserve.inferenceservice import tags, variant_options
+from ingressctl.sources.kserve.inferenceservice import variant_options
+from ingressctl.sources.kserve.inferenceservice.reconcile_state import Tags
+from ingressctl.sources.kserve.inferenceservice.tags import names
 
 MAX_COOKIE_LENGTH = 60
 """Keeps the regex that matches NAME=VARIANT within Envoy's default RE2 program size of 100."""
@@ -19,7 +21,10 @@ MAX_COOKIE_LENGTH = 60
 
 def find_errors(service: InferenceService, mode: str, reader: Reader) -> tuple[FieldError, ...]:
     """Return the errors that prevent applying the spec. Raises configmaps.ConfigError."""
-    options, service_tags = variant_options.parse(service, reader), tags.read(service, mode, reader)
+    options, service_tags = (
+        variant_options.parse(service, reader),
+        names.read(service, mode, reader),
+    )
     errors = list(options.errors)
     if options.cookie:
         errors += _check_sticky(service, mode, options.cookie, reader)
@@ -49,7 +54,7 @@ def _check_sticky(
             path,
             f"remove this annotation or {control_annotations.WEIGHTS}",
         )
-    for name in (variant_options.STABLE, *(canary.predictor.name for canary in service.canaries)):
+    for name in (STABLE_TAG, *(canary.predictor.name for canary in service.canaries)):
         if len(pair := f"{cookie}={name}") > MAX_COOKIE_LENGTH:
             yield FieldError(
                 f"cookie {pair} has {len(pair)} characters; the limit is {MAX_COOKIE_LENGTH}",
@@ -60,7 +65,7 @@ def _check_sticky(
 
 def _check_reserved_name(service: InferenceService) -> Iterator[FieldError]:
     for index, canary in enumerate(service.canaries):
-        if canary.predictor.name == variant_options.STABLE:
+        if canary.predictor.name == STABLE_TAG:
             yield FieldError(
                 'a canary cannot be named "stable": that tag is reserved for the stable predictor',
                 f"spec.canary[{index}].predictor.name",
@@ -69,7 +74,7 @@ def _check_reserved_name(service: InferenceService) -> Iterator[FieldError]:
 
 
 def _check_host_conflicts(
-    service: InferenceService, service_tags: tags.Tags, reader: Reader
+    service: InferenceService, service_tags: Tags, reader: Reader
 ) -> Iterator[FieldError]:
     paths = {
         canary.predictor.name: f"spec.canary[{index}].predictor.name"

@@ -52,6 +52,14 @@ def keep(scope: ServiceScope, result: ComponentsResult, canary: Canary, weight: 
     _set_limits(scope, {**limits, name: min(weight, free)})
 
 
+def hold_weights(scope: ServiceScope) -> None:
+    """Leave each canary the weight that it has in the stored routes."""
+    if canaries := scope.service.canaries:
+        _set_limits(
+            scope, {str(item.predictor.name): get_current_weight(scope, item) for item in canaries}
+        )
+
+
 def _set_limits(scope: ServiceScope, limits: dict[str, int]) -> None:
     scope.draft.weight_limits = limits
     scope.draft.fields["canaryStatuses"] = [

@@ -11,11 +11,11 @@ keeps its pods and its weight in the same way.
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Container, Iterable, Iterator
 from datetime import datetime
 
 from ingressctl.api.kserve import rollouts
-from ingressctl.api.kserve.inferenceservices import Canary, Component
+from ingressctl.api.kserve.inferenceservices import OPTIONAL_COMPONENTS, Canary, Component
 from ingressctl.api.kserve.rollouts import PLAN_ANNOTATION
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, kind_of, labels_of, owner_of, ref_of
@@ -241,7 +241,11 @@ def _list_former_predictors(scope: ServiceScope, result: ComponentsResult) -> li
     current = scope.service.object_name("predictor")
     return [
         *(name for name in stale if name not in others),
-        *(name for name in canaries if name != current and _is_called(scope, name)),
+        *(
+            name
+            for name in canaries
+            if name != current and _is_called(scope, name, ("transformer",))
+        ),
     ]
 
 
@@ -250,10 +254,12 @@ def _has_taken_over(scope: ServiceScope) -> bool:
     return _is_called(scope, scope.service.object_name("predictor"))
 
 
-def _is_called(scope: ServiceScope, name: str) -> bool:
-    """Return whether the service's address, transformer or explainer names a Service."""
+def _is_called(scope: ServiceScope, name: str, by: Container[str] = OPTIONAL_COMPONENTS) -> bool:
+    """Return whether the service's address, or one of the components `by`, names a Service."""
     address = str((scope.service.status.get("address") or {}).get("url")).partition("://")[2]
-    components = (scope.service.object_name(item) for item, _ in scope.service.components[1:])
+    components = (
+        scope.service.object_name(item) for item, _ in scope.service.components if item in by
+    )
     references = [address, *(scope.get_deployment(item).get("spec") for item in components)]
     return has_service_reference(references, name)
 

@@ -8,12 +8,15 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from ingressctl.api import calls
 from ingressctl.api.calls import Call
+from ingressctl.api.formats.mappings import list_items
 from ingressctl.api.kserve.inferenceservices import InferenceService, parse_lenient
 from ingressctl.api.records import replace
-from ingressctl.api.refs import Ref, annotations_of, labels_of
+from ingressctl.api.refs import Raw, Ref, annotations_of, labels_of
 from ingressctl.api.switches import Switch
-from ingressctl.core import callers
+from ingressctl.api.traffic import FULL_PERCENT
+from ingressctl.core import callers, control_annotations
 from ingressctl.core.installed import suggest_providers
 from ingressctl.core.kinds import DEPLOYMENT
 from ingressctl.core.model import MESH, Host, HostGroup, Route
@@ -140,13 +143,32 @@ def is_explainer_stable(service: InferenceService, reader: Reader) -> bool:
     own = (caller for caller in found if caller.ref == service.ref)
     explainer = next((caller for caller in own if caller.kind == "explainer"), None)
     split = in_cluster.select(service, reader)
-    return explainer is not None and not _is_meshed(service, split, explainer, reader)
+    if explainer is None or find_explained_canary(service, service.status, reader):
+        return False
+    return not is_meshed(service, split, explainer, reader)
+
+
+def find_explained_canary(service: InferenceService, status: Raw, reader: Reader) -> str:
+    """Return the Service of a canary that has all traffic, if the explainer is to follow it."""
+    is_managed = "workloads" in reader.settings.write and reader.is_enabled(Switch.SPLIT_IN_CLUSTER)
+    own = (call for call in calls.list_calls(service.raw) if call.kind == "explainer")
+    if (
+        not is_managed
+        or all(call.host for call in own)
+        or control_annotations.is_external(service.raw)
+    ):
+        return ""
+    for item in list_items(status, "canaryStatuses"):
+        if item.get("ready") and item.get("trafficPercent") == FULL_PERCENT:
+            is_served = find_total_bypass(service, reader) is None
+            return service.build_predictor_name(str(item.get("name"))) if is_served else ""
+    return ""
 
 
 def is_address_split(service: InferenceService, reader: Reader) -> bool:
     """Return whether the calls of the address that ingressctl publishes are split."""
     split = in_cluster.select(service, reader)
-    return split.gateway is not None or _is_meshed(service, split, None, reader)
+    return split.gateway is not None or is_meshed(service, split, None, reader)
 
 
 def is_moving(service: InferenceService, reader: Reader) -> bool:
@@ -222,7 +244,7 @@ def _lacks_weights(name: str, reader: Reader) -> bool:
 
 
 def _list_callers(service: InferenceService, reader: Reader) -> Iterator[Call]:
-    """An explainer is meant to explain the stable model."""
+    """Yield the callers to split. An explainer needs all its answers from one model."""
     found = callers.list_callers(service, service.object_name("predictor"), reader)
     return (caller for caller in found if caller.kind != "explainer")
 
@@ -236,13 +258,13 @@ def _has_only_kserves_address(service: InferenceService, reader: Reader) -> bool
     if not reader.settings.controller.shares_status or service.spec.transformer is not None:
         return False
     split = in_cluster.select(service, reader)
-    return _is_cluster_local(service, reader) and not _is_meshed(service, split, None, reader)
+    return _is_cluster_local(service, reader) and not is_meshed(service, split, None, reader)
 
 
 def _check_caller(
     caller: Call, service: InferenceService, split: Split, reader: Reader
 ) -> Bypass | None:
-    if _is_meshed(service, split, caller, reader):
+    if is_meshed(service, split, caller, reader):
         return None
     subject = caller.describe(service.ref)
     if split.gateway is None:
@@ -260,9 +282,7 @@ def _check_caller(
     return Bypass(subject, remedy, caller.ref, command)
 
 
-def _is_meshed(
-    service: InferenceService, split: Split, caller: Call | None, reader: Reader
-) -> bool:
+def is_meshed(service: InferenceService, split: Split, caller: Call | None, reader: Reader) -> bool:
     """Return whether the mesh's route splits a caller's requests. None is any pod beside it."""
     if not split.has_mesh_route or (caller and caller.kind == "mapping"):
         return False  # no mesh splits a gateway's requests

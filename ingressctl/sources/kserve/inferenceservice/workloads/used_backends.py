@@ -11,6 +11,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping
 from datetime import datetime
+from itertools import chain
 from typing import NamedTuple
 
 from ingressctl.api import calls
@@ -203,14 +204,22 @@ def _list_router_parts(graph: Raw, reader: Reader) -> tuple[list[Raw], list[Raw]
     return _list_workloads(owned), [obj for obj in owned if kind_of(obj) == CONFIG_MAP]
 
 
-def _read_router(graph: Raw, scope: ServiceScope, now: datetime) -> _RunningCaller:
-    routers, config_maps = _list_router_parts(graph, scope.reader)
-    # The ConfigMap is written first, so the routers may not have begun to update yet.
-    is_updating = any(
-        _is_updating(router, scope.reader, now) or not _has_current_graph(router, config_maps)
+def has_earlier_routers(graph: Raw, reader: Reader, now: datetime) -> bool:
+    """Return whether a router of an earlier version of the graph may still serve.
+
+    The ConfigMap is written first, so the routers may not have begun to update yet.
+    """
+    routers, config_maps = _list_router_parts(graph, reader)
+    return any(
+        (get_generation(router) != 1 and _is_updating(router, reader, now))
+        or not _has_current_graph(router, config_maps)
         for router in routers
     )
-    objects = [*routers, *config_maps]
+
+
+def _read_router(graph: Raw, scope: ServiceScope, now: datetime) -> _RunningCaller:
+    objects = list(chain(*_list_router_parts(graph, scope.reader)))
+    is_updating = has_earlier_routers(graph, scope.reader, now)
     return _RunningCaller(_list_called(objects, scope.service.namespace), is_updating, objects)
 
 

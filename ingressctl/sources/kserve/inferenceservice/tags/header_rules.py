@@ -9,13 +9,11 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 from itertools import islice
 
-from ingressctl.api.kserve.inferenceservices import PREVIOUS_TAG
+from ingressctl.api.kserve.inferenceservices import KNATIVE_TAGS, STABLE_TAG
 from ingressctl.api.records import replace
-from ingressctl.core.model import TAG_REFUSAL, HeaderMatch, Rule
+from ingressctl.core.model import TAG_REFUSAL, VARIANT_HEADER, HeaderMatch, Rule, WeightedBackend
 from ingressctl.sources.kserve.common import gateways
-from ingressctl.sources.kserve.inferenceservice import variant_options
 from ingressctl.sources.kserve.inferenceservice.reconcile_state import RoutingContext
-from ingressctl.sources.kserve.inferenceservice.routes import variant_rules
 
 _ANY_TAG = ".+"
 """An empty header counts as no tag."""
@@ -31,7 +29,7 @@ def select(
         return
     service, header = context.service, context.tags.header
     for item in tagged:
-        yield variant_rules.require_header(item, HeaderMatch(header, "exact", item.tag))
+        yield require_header(item, HeaderMatch(header, "exact", item.tag))
     if not context.supports("refusals"):
         return
     error = error or (
@@ -53,6 +51,33 @@ def admit_other_steps(rules: tuple[Rule, ...], context: RoutingContext) -> tuple
     return tuple(rule for rule in rules if not rule.refusal)
 
 
+def build_tag_rule(rule: Rule, tag: str, split: WeightedBackend, context: RoutingContext) -> Rule:
+    """Return a copy of the rule that sends all its requests to one variant."""
+    return replace(
+        rule,
+        name=f"tag-{tag}-{rule.name}",
+        splits=(add_variant_header(replace(split, weight=None), tag, context),),
+        reason=f"tag {tag} of {rule.reason}",
+        pinned=True,
+        tag=tag,
+    )
+
+
+def add_variant_header(
+    split: WeightedBackend, name: str, context: RoutingContext
+) -> WeightedBackend:
+    """Return the backend with the response header that names its variant."""
+    if not context.supports("response-headers"):
+        return split
+    return replace(split, response_headers=((VARIANT_HEADER, name),))
+
+
+def require_header(rule: Rule, header: HeaderMatch) -> Rule:
+    """Return the rule for only those of its requests that have the header."""
+    matches = tuple(replace(match, headers=(*match.headers, header)) for match in rule.matches)
+    return replace(rule, matches=matches)
+
+
 def build_forwarding_rule(rule: Rule, tag: str) -> Rule:
     """Return a copy of a rule that lets a tag pass. It cannot know which variant will answer."""
     reason = f"tag {tag} through {rule.reason}"
@@ -65,7 +90,7 @@ def build_refusal(rule: Rule, header: str, text: str, tag: str = "") -> Rule:
     return Rule(
         f"refuse-{tag or 'tags'}-{rule.name}",
         (),
-        variant_rules.require_header(rule, match).matches,
+        require_header(rule, match).matches,
         reason=f"unserved tags of {rule.reason}",
         pinned=True,
         refusal=text,
@@ -85,6 +110,5 @@ def _can_match_any_tag(context: RoutingContext) -> bool:
 
 def _list_declared(rule: Rule, context: RoutingContext) -> tuple[str, ...]:
     if rule.splits[0].role == "gateway":  # as in all rules of Knative mode
-        return ("latest", PREVIOUS_TAG)
-    canaries = (str(canary.predictor.name) for canary in context.service.canaries)
-    return (variant_options.STABLE, *canaries)
+        return KNATIVE_TAGS
+    return tuple(dict.fromkeys((STABLE_TAG, *context.service.list_variant_names())))

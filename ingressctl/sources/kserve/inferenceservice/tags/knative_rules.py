@@ -15,7 +15,7 @@ from functools import partial
 
 from ingressctl.api.formats.mappings import get_mapping, get_text, list_items
 from ingressctl.api.kserve import rollout_pins
-from ingressctl.api.kserve.inferenceservices import PREVIOUS_TAG
+from ingressctl.api.kserve.inferenceservices import KNATIVE_TAGS, PREVIOUS_TAG
 from ingressctl.api.observed_generation import is_outdated
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref
@@ -27,15 +27,10 @@ from ingressctl.core.routing import knative_hosts
 from ingressctl.core.status import conditions, stored_routes
 from ingressctl.core.status.host_record import Target
 from ingressctl.sources.kserve.common import private_hosts
+from ingressctl.sources.kserve.inferenceservice import component_hosts
 from ingressctl.sources.kserve.inferenceservice.alias.local_gateway import LocalGateway
 from ingressctl.sources.kserve.inferenceservice.reconcile_state import RoutingContext
-from ingressctl.sources.kserve.inferenceservice.routes import (
-    component_hosts,
-    tag_headers,
-    variant_rules,
-)
-
-_TAGS = ("latest", "prev")
+from ingressctl.sources.kserve.inferenceservice.tags import header_rules, sole_version
 
 
 def expand(rule: Rule, component: str, context: RoutingContext) -> tuple[Rule, ...]:
@@ -44,14 +39,15 @@ def expand(rule: Rule, component: str, context: RoutingContext) -> tuple[Rule, .
         return (rule,)
     if component == "predictor" or not _has_several_models(context):
         tagged = _build_revision_rules(rule, component, context) or [
-            tag_headers.build_forwarding_rule(rule, tag) for tag in _list_shared_tags(context)
+            header_rules.build_forwarding_rule(rule, tag) for tag in _list_shared_tags(context)
         ]
     else:
         tagged = list(_build_forwarding_rules(rule, context)) if component == "transformer" else []
         if not tagged:
-            error = tag_headers.format_redirect(component, _list_hosts(context))
-            return (*tag_headers.select(rule, (), context, error), rule)
-    return (*tag_headers.select(rule, tagged, context), rule)
+            error = header_rules.format_redirect(component, _list_hosts(context))
+            passed = _build_sole_version_rules(rule, component, context)
+            return (*header_rules.select(rule, passed, context, error), rule)
+    return (*header_rules.select(rule, tagged, context), rule)
 
 
 def expand_for_alias(rule: Rule, context: RoutingContext) -> tuple[Rule, ...]:
@@ -66,8 +62,26 @@ def expand_for_alias(rule: Rule, context: RoutingContext) -> tuple[Rule, ...]:
     tagged = [item for item in tagged if item.tag in shared]
     if not _has_several_models(context):
         own = _select_tag_hosts("transformer", context)
-        tagged += (tag_headers.build_forwarding_rule(rule, tag) for tag in own if tag not in shared)
-    return (*tag_headers.select(rule, tagged, context), rule)
+        tagged += (
+            header_rules.build_forwarding_rule(rule, tag) for tag in own if tag not in shared
+        )
+    return (*header_rules.select(rule, tagged, context), rule)
+
+
+def adapt_to_graphs(rules: tuple[Rule, ...], context: RoutingContext) -> tuple[Rule, ...]:
+    """Return the rules of the service's in-cluster host, to which routers forward the header.
+
+    A private tag is left to its own host, so that no public graph leads to it.
+    """
+    if context.tag_callers.has_public_graph:
+        service, reader = context.service, context.reader
+        private = {
+            tag
+            for component, _ in service.components
+            for tag in private_hosts.list_private_tags(service.raw, component, reader)
+        }
+        rules = tuple(rule for rule in rules if rule.tag not in private)
+    return header_rules.admit_other_steps(rules, context)
 
 
 def must_refuse_tags(context: RoutingContext) -> bool:
@@ -82,9 +96,17 @@ def must_refuse_tags(context: RoutingContext) -> bool:
 
 def _build_revision_rules(rule: Rule, component: str, context: RoutingContext) -> list[Rule]:
     return [
-        rewrite_host(variant_rules.build_tag_rule(rule, tag, rule.splits[0], context), host)
+        rewrite_host(header_rules.build_tag_rule(rule, tag, rule.splits[0], context), host)
         for tag, host in _select_tag_hosts(component, context).items()
     ]
+
+
+def _build_sole_version_rules(rule: Rule, component: str, context: RoutingContext) -> list[Rule]:
+    """Let the tag of the revision with all traffic pass a component that drops the header."""
+    sole = sole_version.list_knative_tags(context.service, context.draft.fields)
+    own = {item.tag: item for item in _build_revision_rules(rule, component, context)}
+    passed = (tag for tag in _list_shared_tags(context) if tag in sole)
+    return [own.get(tag) or header_rules.build_forwarding_rule(rule, tag) for tag in passed]
 
 
 def _build_forwarding_rules(rule: Rule, context: RoutingContext) -> Iterator[Rule]:
@@ -99,7 +121,7 @@ def _build_forwarding_rules(rule: Rule, context: RoutingContext) -> Iterator[Rul
         if tag in own:
             names = {get_text(item, "revisionName") for item in targets if item.get("tag") == tag}
         if names and all(map(context.tag_callers.does_revision_forward, names)):
-            forwarding = tag_headers.build_forwarding_rule(rule, tag)
+            forwarding = header_rules.build_forwarding_rule(rule, tag)
             yield rewrite_host(forwarding, own[tag]) if tag in own else forwarding
 
 
@@ -127,12 +149,7 @@ def _list_hosts(context: RoutingContext) -> dict[str, str]:
 
 
 def _has_several_models(context: RoutingContext) -> bool:
-    """A new revision counts before it is ready, since Knative then gives it traffic at once."""
-    status = _get_status("predictor", context)
-    names = {get_text(target, "revisionName") for target in list_items(status, "traffic")}
-    names.add(get_text(status, "latestCreatedRevision"))
-    names.add(rollout_pins.get_pinned(context.service.raw, "predictor"))
-    return len(names - {""}) > 1
+    return sole_version.has_several_revisions(context.service, context.draft.fields)
 
 
 def _get_status(component: str, context: RoutingContext) -> Raw:
@@ -145,7 +162,9 @@ def has_withdrawn_tag(context: RoutingContext) -> bool:
         return False
     for component, _ in context.service.components:
         selected = _select_tag_hosts(component, context)
-        others = _render_hosts((tag for tag in _TAGS if tag not in selected), component, context)
+        others = _render_hosts(
+            (tag for tag in KNATIVE_TAGS if tag not in selected), component, context
+        )
         if any(_is_routed(host, context) for host in others.values()):
             return True
     return False
@@ -189,7 +208,7 @@ def _is_routed(host: str, context: RoutingContext) -> bool:
 
 def _list_tags(parent: object) -> list[str]:
     present = [target.get("tag") for target in list_items(parent, "traffic")]
-    return [tag for tag in _TAGS if tag in present]
+    return [tag for tag in KNATIVE_TAGS if tag in present]
 
 
 def _render_hosts(tags: Iterable[str], component: str, context: RoutingContext) -> dict[str, str]:

@@ -1,0 +1,229 @@
+"""Decide which tags of a request to a graph reach their version at every step.
+
+The steps of nested graphs count too, because a router calls another one without a gateway.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from datetime import datetime
+
+from ingressctl.api import calls
+from ingressctl.api.formats import urls
+from ingressctl.api.formats.mappings import get_mapping, get_text, list_items
+from ingressctl.api.kserve.inferenceservices import InferenceService
+from ingressctl.api.refs import Raw, Ref
+from ingressctl.core import backends, callers
+from ingressctl.core.backends import Identity
+from ingressctl.core.installed import find_traits, suggest_providers
+from ingressctl.core.model import HeaderMatch, Rule
+from ingressctl.core.snapshot import Reader
+from ingressctl.core.source import cluster_local
+from ingressctl.core.status.route_status import TAGGED_STEPS_ANNOTATION
+from ingressctl.core.values import Value
+from ingressctl.sources.kserve.common import (
+    configuration,
+    deployment_modes,
+    domain_templates,
+    gateways,
+    private_hosts,
+    router_headers,
+)
+from ingressctl.sources.kserve.common.router_headers import TaggedStep, TagGuard
+from ingressctl.sources.kserve.inferenceservice.alias import in_cluster
+from ingressctl.sources.kserve.inferenceservice.tags import (
+    delivery,
+    header_rules,
+    names,
+    sole_version,
+    transformers,
+)
+from ingressctl.sources.kserve.inferenceservice.workloads import split_bypass, used_backends
+
+_AWAIT_TRANSFORMER = "wait until the earlier pods of the transformer have been replaced"
+
+
+class LostTag(Value, frozen=True):
+    """A step with a canary at which the tag header of the graph's client has no effect."""
+
+    service: Ref
+    header: str
+    remedy: str
+
+
+def find_lost(graph: Raw, reader: Reader) -> Iterator[LostTag]:
+    """Yield the steps that a tag would miss, unless they name one version. Raises ConfigError."""
+    for step in router_headers.list_tagged_steps(graph, reader):
+        is_pinned = step.called.role in ("canary", "tag", "revision")
+        if is_pinned or not _has_canary(step.service):
+            continue
+        remedies = (router_headers.check_forwarding(step, reader), _check_address(step, reader))
+        if remedy := "; also ".join(filter(None, remedies)):
+            yield LostTag(step.service.ref, step.header, remedy)
+
+
+def guard(graph: Raw, reader: Reader, now: datetime) -> TagGuard:
+    """Find the steps at which a route reads the tag header. Raises ConfigError.
+
+    The graph's status records them. A router's earlier pods cannot be read, so during an update
+    only a step in that record counts.
+    """
+    steps = router_headers.list_tagged_steps(graph, reader, with_routers=reader.snapshot.is_live)
+    recorded = get_text(graph, "status", "annotations", TAGGED_STEPS_ANNOTATION).split(",")
+    lost = [
+        step
+        for step in steps
+        if not _is_read(step, reader)
+        or (_format_key(step) not in recorded and _is_updating(step, reader, now))
+    ]
+    record = ",".join(sorted({*map(_format_key, steps)} - {*map(_format_key, lost)}))
+
+    def build_rules(rule: Rule, provider: str) -> Iterator[Rule]:
+        if reader.providers[provider].capabilities.issuperset(("header-match", "refusals")):
+            for header in dict.fromkeys(step.header.lower() for step in lost):
+                own = [step for step in steps if step.header.lower() == header]
+                yield from _build_rules(
+                    rule, own, [step for step in own if step in lost], provider, reader
+                )
+
+    return TagGuard(record, build_rules)
+
+
+def shares_graph_with_canary(service: InferenceService, reader: Reader) -> bool:
+    """Return whether a graph may send a service without a canary the tags of another step."""
+    return not _has_canary(service) and any(
+        _has_canary(step.service)
+        for graph in callers.list_calling_graphs(service, reader)
+        for step in router_headers.list_tagged_steps(graph, reader)
+    )
+
+
+def has_public_graph(service: InferenceService, reader: Reader) -> bool:
+    """Return whether a graph may pass the tag header of a public client on to the service."""
+    return not all(
+        map(cluster_local.is_marked_private, callers.list_calling_graphs(service, reader))
+    )
+
+
+def _format_key(step: TaggedStep) -> str:
+    return f"{step.service.namespace}/{step.service.name}:{step.header.lower()}"
+
+
+def _is_updating(step: TaggedStep, reader: Reader, now: datetime) -> bool:
+    graphs = map(reader.get_manifest, dict.fromkeys(call.ref for call in step.path))
+    return reader.snapshot.is_live and any(
+        used_backends.has_earlier_routers(graph, reader, now) for graph in graphs if graph
+    )
+
+
+def _is_read(step: TaggedStep, reader: Reader) -> bool:
+    """Return whether the header arrives at a route that selects or refuses every tag."""
+    return not (router_headers.check_forwarding(step, reader) or _check_address(step, reader))
+
+
+def _build_rules(
+    rule: Rule, steps: list[TaggedStep], lost: list[TaggedStep], provider: str, reader: Reader
+) -> Iterator[Rule]:
+    """Let those tags pass that only their version can answer, and refuse all others."""
+    header = steps[0].header
+    known = dict.fromkeys(tag for step in steps for tag in _list_hosts(step.service, reader))
+    # A step without a canary ignores the tags that are meant for another one.
+    split = [step for step in lost if _has_canary(step.service)]
+    passed = set(known).intersection(*(_list_delivered(step, reader) for step in split))
+    for tag in (tag for tag in known if tag in passed):
+        forwarding = header_rules.build_forwarding_rule(rule, tag)
+        yield header_rules.require_header(forwarding, HeaderMatch(header, "exact", tag))
+    hosts = _list_hosts((split or lost)[0].service, reader)
+    text = header_rules.format_redirect("graph", hosts)
+    if gateways.allows_regex(configuration.load_ingress(reader), find_traits(provider, reader)):
+        yield header_rules.build_refusal(rule, header, text)
+    else:
+        yield from (
+            header_rules.build_refusal(rule, header, text, tag)
+            for tag in known
+            if tag not in passed
+        )
+
+
+def _list_delivered(step: TaggedStep, reader: Reader) -> frozenset[str]:
+    """Return the tags whose version answers a step although no route reads the header."""
+    service, called = step.service, _resolve(step, reader)
+    if names.get_mode(service) != "Standard":
+        if called.role == "tag" and called.component == "predictor":
+            return frozenset((called.variant,))
+        is_fixed = called.role == "revision" and called.component == "predictor"
+        return frozenset() if is_fixed else sole_version.list_knative_tags(service, service.status)
+    component = called.component or ("explainer" if step.call.is_explanation else service.entry)
+    if component != "predictor":
+        return delivery.list_for_component(service, component, service.status, reader)
+    return delivery.list_for_address(service, called, step.call, service.status, reader)
+
+
+def _resolve(step: TaggedStep, reader: Reader) -> Identity:
+    """Return what a step calls. One that names a service calls the address in its status."""
+    service = step.service
+    if step.call.host:
+        return step.called
+    host = urls.get_host(get_text(service.status, "address", "url"))
+    address = calls.parse_host(host, service.namespace)
+    found = backends.identify_own(service.raw, address.name) if address else None
+    is_moved = found is not None and found.role == "alias"
+    if is_moved and "workloads" not in reader.settings.write:  # KServe's routers do not follow
+        found = backends.identify_own(service.raw, service.object_name("predictor"))
+    return found or step.called
+
+
+def _check_address(step: TaggedStep, reader: Reader) -> str:
+    """Return the fix if the header selects nothing at a step's address, or else ""."""
+    service, called = step.service, _resolve(step, reader)
+    mode = names.get_mode(service)
+    if called.role == "address" or (called.role == "alias" and mode != "Standard"):
+        return ""
+    name = service.name
+    if mode == "Standard":
+        if called.component == "transformer":
+            if transformers.does_deployment_forward(service, reader):
+                return ""
+            return transformers.describe_remedy(service, mode, reader) or _AWAIT_TRANSFORMER
+        if called.component == "predictor" and delivery.is_split(
+            service, called, step.call, reader
+        ):
+            return ""
+        if in_cluster.select(service, reader).gateway is None:
+            return split_bypass.describe_remedy(service, reader)
+        name = in_cluster.get_route_name(service)
+    elif not _has_own_host(reader):
+        return suggest_providers(lambda provider: "local-entry" in provider.capabilities)
+    host = domain_templates.format_internal_host(service, name, reader)
+    return f"give the step a serviceUrl at {host}"
+
+
+def _has_own_host(reader: Reader) -> bool:
+    """Return whether the provider of Knative mode serves a service's own in-cluster host."""
+    name = deployment_modes.select_provider("Knative", configuration.load_ingress(reader), reader)
+    return name not in reader.providers or "local-entry" in reader.providers[name].capabilities
+
+
+def _has_canary(service: InferenceService) -> bool:
+    if names.get_mode(service) == "Knative":
+        return len({get_text(item, "revisionName") for item in _list_targets(service)}) > 1
+    return bool(service.canaries)
+
+
+def _list_targets(service: InferenceService) -> list[Raw]:
+    return list_items(get_mapping(service.status, "components", "predictor"), "traffic")
+
+
+def _list_hosts(service: InferenceService, reader: Reader) -> dict[str, str]:
+    """Return the host of each tag that is not private."""
+    if names.get_mode(service) == "Standard":
+        public = names.read(service, "Standard", reader).hosts
+        return {**names.list_service_hosts(service, service.canaries, reader), **public}
+    predictor = service.object_name("predictor")
+    hidden = private_hosts.list_private_tags(service.raw, "predictor", reader)
+    return {
+        tag: urls.get_host(get_text(target, "url"))
+        or domain_templates.format_internal_host(service, f"{tag}-{predictor}", reader)
+        for target in _list_targets(service)
+        if (tag := get_text(target, "tag")) and tag not in hidden
+    }

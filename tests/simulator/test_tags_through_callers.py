@@ -1,0 +1,225 @@
+"""A tag is refused only if another version could answer it, and no other version ever does."""
+
+import copy
+import json
+from collections import Counter
+from contextlib import contextmanager
+
+import pytest
+
+from ingressctl.api.refs import Ref
+from ingressctl.core.kinds import CONFIG_MAP, SERVICE
+from tests.simulator import installations
+from tests.simulator.cluster import Cluster
+from tests.simulator.kserve.cluster import KServeCluster
+from tests.simulator.manifests import PREREQUISITES
+from tests.simulator.network import TAG_HEADER
+
+NAMESPACE, EXPLAIN = "team-a", "/v1/models/m:explain"
+GATEWAYS = ("istio", "gateway_api", "envoy")
+PRIVATE = {"networking.kserve.io/visibility": "cluster-local"}
+TRANSFORMER = {"containers": [{"name": "kserve-container", "image": "t1"}]}
+EXPLAINER = {"containers": [{"name": "kserve-container", "image": "e1"}]}
+FAILED = {"failed": 100}
+
+
+def model(version, **fields):
+    env = [{"name": "VERSION", "value": version}]
+    spec = {"modelFormat": {"name": "plain"}, "storageUri": f"pvc://models/{version}", "env": env}
+    return {"model": spec, **fields}
+
+
+def build(kind, name, mode, spec, labels=None, namespace=NAMESPACE):
+    version = "v1beta1" if kind == "InferenceService" else "v1alpha1"
+    annotations = {"serving.kserve.io/deploymentMode": mode}
+    metadata = {"name": name, "namespace": namespace, "annotations": annotations}
+    return {
+        "apiVersion": f"serving.kserve.io/{version}",
+        "kind": kind,
+        "metadata": {**metadata, "labels": dict(labels or {})},
+        "spec": spec,
+    }
+
+
+def service(predictor=None, *, percent=None, mode="Standard", name="m", **spec):
+    if percent is not None:
+        spec["canary"] = [{"trafficPercent": percent, "predictor": model("v2", name="blue")}]
+    obj = build("InferenceService", name, mode, {"predictor": predictor or model("v1"), **spec})
+    obj["metadata"]["annotations"]["serving.kserve.io/enable-tag-routing"] = "true"
+    return obj
+
+
+def graph(*steps, name="g", mode="Standard", **metadata):
+    nodes = {"root": {"routerType": "Sequence", "steps": list(steps or [{"serviceName": "m"}])}}
+    return build("InferenceGraph", name, mode, {"nodes": nodes}, **metadata)
+
+
+def at(name):
+    return {"serviceUrl": f"http://{name}.{NAMESPACE}.svc.cluster.local/v1/models/m:predict"}
+
+
+def host(name, namespace=NAMESPACE):
+    return f"{name}-{namespace}.example.com"
+
+
+@contextmanager
+def start(*manifests, setup="istio"):
+    is_beside = setup == "beside"
+    cluster = KServeCluster("istio", 1) if is_beside else Cluster(installations.BY_NAME[setup], 1)
+    with cluster:
+        for batch in (PREREQUISITES, *([manifest] for manifest in manifests)):
+            cluster.apply(*batch)
+            cluster.settle()
+        yield cluster
+
+
+def measure(cluster, tag, to=None, **request):
+    shares = Counter()
+    headers = {TAG_HEADER: tag} if tag else {}
+    for answer in cluster.network.send(to or host("m"), headers=headers, **request):
+        shares[answer.text if answer.status == 200 else "failed"] += round(100 * answer.share)
+    return dict(+shares)
+
+
+def watch(cluster, edit, tag, to=None, seconds=90, **request):
+    """Apply an edit, and return all that answers the tag meanwhile."""
+    cluster.apply(edit)
+    seen = set()
+    for _ in range(seconds * 10):
+        cluster.run(0.1)
+        seen.update(measure(cluster, tag, to, **request))
+    return seen
+
+
+@pytest.mark.parametrize("setup", GATEWAYS)
+def test_the_tag_of_the_version_with_all_traffic_passes_a_transformer_that_drops_it(setup):
+    def at_share(percent):
+        return service(percent=percent, transformer=TRANSFORMER)
+
+    with start(at_share(None), setup=setup) as cluster:
+        assert watch(cluster, at_share(0), "stable") == {"v1"}
+        assert measure(cluster, "blue") == measure(cluster, "blue", host("m-transformer")) == FAILED
+        assert watch(cluster, at_share(50), "stable", seconds=30) - {"v1"} == {"failed"}
+        assert measure(cluster, "") == {"v1": 50, "v2": 50}
+        assert watch(cluster, at_share(100), "blue", seconds=30) == {"v2", "failed"}
+        assert (measure(cluster, "blue"), measure(cluster, "stable")) == ({"v2": 100}, FAILED)
+        assert watch(cluster, at_share(50), "blue", seconds=30) - {"v2"} == {"failed"}
+        assert watch(cluster, at_share(0), "stable", seconds=30) == {"v1", "failed"}
+        assert measure(cluster, "stable") == {"v1": 100}
+
+
+@pytest.mark.parametrize("setup", ["istio", "beside"])
+def test_latest_passes_a_transformer_during_an_ordinary_knative_update(setup):
+    def with_model(version, **fields):
+        return service(model(version, **fields), mode="Knative", transformer=TRANSFORMER)
+
+    with start(with_model("v1"), setup=setup) as cluster:
+        cluster.pods.default_start_seconds = 20
+        assert watch(cluster, with_model("v2"), "latest") == {"v1", "v2"}
+        assert "v3" not in watch(cluster, with_model("v3", canaryTrafficPercent=0), "prev")
+        assert (measure(cluster, "prev"), measure(cluster, "latest")) == ({"v2": 100}, FAILED)
+
+
+@pytest.mark.parametrize("setup", [*GATEWAYS, "beside"])
+def test_a_canary_that_is_promoted_by_name_keeps_its_tag_and_its_host(setup):
+    with start(
+        service(), service(percent=100), service(model("v2", name="blue")), setup=setup
+    ) as cluster:
+        cluster.run(120)
+        assert measure(cluster, "blue") == measure(cluster, "stable") == {"v2": 100}
+        assert measure(cluster, "", host("blue-m-predictor")) == {"v2": 100}
+        cluster.apply(service(model("v2", name="green")))
+        cluster.settle()
+        assert measure(cluster, "blue") == FAILED
+
+
+@pytest.mark.parametrize("setup", GATEWAYS)
+def test_the_predictors_host_reads_the_tag_without_knative(setup):
+    canary = service(model("v2", canaryTrafficPercent=10), mode="Knative")
+    with start(service(mode="Knative"), canary, setup=setup) as cluster:
+        found = [measure(cluster, tag, host("m-predictor")) for tag in ("prev", "latest", "")]
+        assert found == [{"v1": 100}, {"v2": 100}, {"v1": 90, "v2": 10}]
+
+
+@pytest.mark.parametrize(
+    ("graphs", "to"),
+    [
+        ([graph()], host("g")),
+        ([graph(mode="Knative")], host("g")),
+        ([graph(labels=PRIVATE)], f"g.{NAMESPACE}.svc.cluster.local"),
+        ([graph(name="inner"), graph({"graphName": "inner"})], host("g")),
+        ([graph(at("m-incluster"), namespace="apps")], host("g", "apps")),
+    ],
+    ids=["public", "knative", "private", "nested", "other-namespace"],
+)
+def test_our_router_forwards_the_tag(graphs, to):
+    with start(service(), service(percent=10), *graphs) as cluster:
+        found = [measure(cluster, tag, to) for tag in ("stable", "blue", "red")]
+        assert found == [{"v1": 100}, {"v2": 100}, FAILED]
+
+
+def test_a_graph_refuses_the_tags_that_a_named_predictors_service_would_ignore():
+    named = model("v1", name="red")
+    graphs = graph(at("m-red-predictor"), name="inner"), graph({"graphName": "inner"})
+    with start(service(named), service(named, percent=10), *graphs) as cluster:
+        found = [measure(cluster, tag, host("g")) for tag in ("stable", "red", "blue")]
+        assert found == [{"v1": 100}, {"v1": 100}, FAILED]
+
+
+def test_a_graph_refuses_a_new_canarys_tag_until_its_routers_have_moved_to_the_alias():
+    with start(service(), graph()) as cluster:
+        cluster.pods.start_seconds["router"] = 30
+        assert watch(cluster, service(percent=0), "blue", host("g")) == {"failed", "v2"}
+        edited = graph()
+        edited["spec"]["timeout"] = 30
+        assert watch(cluster, edited, "blue", host("g")) == {"v2"}
+
+
+def test_kserves_router_is_judged_by_its_pods_and_not_by_the_config_map():
+    with start(service(), service(percent=0), graph(at("m-incluster")), setup="beside") as cluster:
+        assert measure(cluster, "stable", host("g")) == {"v1": 100}
+        ref = Ref(*CONFIG_MAP, "kserve", "inferenceservice-config")
+        config = copy.deepcopy(cluster.api.objects[ref])
+        router = json.loads(config["data"]["router"])
+        router["headers"] = {"propagate": ["Knative-Serving-Tag"]}
+        config["data"]["router"] = json.dumps(router)
+        config["metadata"] = {"name": ref.name, "namespace": ref.namespace}
+        assert "v1" not in watch(cluster, config, "blue", host("g"), seconds=30)
+        edited = graph(at("m-incluster"))
+        edited["spec"]["timeout"] = 30
+        assert "v1" not in watch(cluster, edited, "blue", host("g"))
+        assert measure(cluster, "blue", host("g")) == {"v2": 100}
+
+
+@pytest.mark.parametrize("mode", ["Standard", "Knative"])
+def test_a_private_tag_is_not_reached_through_a_public_graph(mode):
+    canary = service(model("v2", canaryTrafficPercent=0), mode="Knative")
+    with start(service(mode="Knative"), canary, graph(mode=mode)) as cluster:
+        assert measure(cluster, "latest", host("g")) == {"v2": 100}
+        labels = {"networking.knative.dev/visibility": "cluster-local"}
+        metadata = {"name": "latest-m-predictor", "namespace": NAMESPACE, "labels": labels}
+        cluster.apply({"apiVersion": "v1", "kind": SERVICE[1], "metadata": metadata})
+        cluster.settle()
+        assert measure(cluster, "latest", host("g")) == FAILED
+        assert measure(cluster, "prev", host("g")) == {"v1": 100}
+
+
+@pytest.mark.parametrize("setup", GATEWAYS)
+@pytest.mark.parametrize(
+    "last",
+    [model("v1"), model("v2"), model("v2", name="blue")],
+    ids=["removed", "in-place", "by-name"],
+)
+def test_the_explainer_calls_the_version_that_has_all_traffic(setup, last):
+    def at_share(percent):
+        return service(percent=percent, explainer=EXPLAINER)
+
+    with start(at_share(None), at_share(50), setup=setup) as cluster:
+        assert measure(cluster, "", path=EXPLAIN) == {"v1": 100}
+        assert "v2" not in watch(cluster, at_share(100), "stable", seconds=40, path=EXPLAIN)
+        assert measure(cluster, "", path=EXPLAIN) == {"v2": 100}
+        assert measure(cluster, "blue", path=EXPLAIN) == {"v2": 100}
+        version = last["model"]["env"][0]["value"]
+        seen = watch(cluster, service(last, explainer=EXPLAINER), "", seconds=60, path=EXPLAIN)
+        assert seen == {"v2", version}
+        assert measure(cluster, "", path=EXPLAIN) == {version: 100}

@@ -24,6 +24,7 @@ from ingressctl.core.values import Value
 
 if TYPE_CHECKING:
     from ingressctl.core.model import Route
+    from ingressctl.core.results.alias_probes import AliasProbeLog
     from ingressctl.core.results.digests import DigestLog
     from ingressctl.core.results.scaling import AutoscalerView
 
@@ -70,11 +71,13 @@ class Snapshot:
         "_claims",
         "_index",
         "_objects",
+        "alias_probes",
         "autoscaler",
         "derivations",
         "digests",
         "get",
         "get_proxied",
+        "incomplete",
         "is_live",
         "memo",
         "previous",
@@ -95,6 +98,10 @@ class Snapshot:
         """Whether this is a controller's cache, which has every object and in which time passes."""
         self.probes: ProbeLog | None = None
         """The controller's probe results, or None if nothing is probed."""
+        self.alias_probes: AliasProbeLog | None = None
+        """The results of the controller's requests to aliases, or None if it sends none."""
+        self.incomplete: frozenset[tuple[str, str, str | None]] = frozenset()
+        """The group, kind and namespace (None: all) of each list that the controller lacks."""
         self.autoscaler: AutoscalerView | None = None
         """The controller's running autoscaler, if it has one."""
         self.digests: DigestLog | None = None
@@ -263,6 +270,7 @@ class Reader:
     __slots__ = (
         "_derivations",
         "_front",
+        "_memo",
         "additional_provider",
         "budget",
         "claimants",
@@ -299,6 +307,7 @@ class Reader:
         self.delays: list[float] = []
         """The seconds after which time alone may change the result; see `core.waits`."""
         self._front = _NO_OVERLAY
+        self._memo: dict[Any, tuple[Raw, Any]] = {}
         self._derivations = world.derivations
 
     def get(self, ref: Ref) -> Raw | None:
@@ -381,6 +390,18 @@ class Reader:
             return make(self)
         return self.derived((key, ref), make)
 
+    def memoized(self, obj: Raw, key: Any, make: Callable[[], T]) -> T:
+        """Return the result of `make`, computed once for this version of an object.
+
+        The readers that share this one's lookups share the result, so `make` must not depend on
+        what they overlay. Unlike a derived value, it does not outlast the reconcile.
+        """
+        key = (key, id(obj), self.pinned_provider)
+        if key not in self._memo:
+            self._memo[key] = (obj, make())  # the reference keeps the id from being reused
+        value: T = self._memo[key][1]
+        return value
+
     def config(self, namespace: str, name: str, key: str) -> str | None:
         """Return a ConfigMap value, or None if the ConfigMap or key is missing."""
         ref = Ref("", "ConfigMap", namespace, name)
@@ -413,14 +434,14 @@ class Reader:
     def for_additional_provider(self, name: str) -> Reader:
         """Return a reader for that provider's routes, which shares this reader's lookups."""
         reader = self._fork()
-        reader.lookups, reader.budget = self.lookups, Budget()
+        reader.lookups, reader._memo, reader.budget = self.lookups, self._memo, Budget()
         reader.additional_provider = name
         return reader
 
     def over(self, objects: Iterable[Raw]) -> Reader:
         """Return a reader with `objects` overlaid that shares this reader's lookups."""
         reader = self._fork()
-        reader.lookups = self.lookups
+        reader.lookups, reader._memo = self.lookups, self._memo
         reader._front = Snapshot.of((*self._front, *objects))
         reader._derivations = {}
         return reader

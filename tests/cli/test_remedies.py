@@ -124,7 +124,7 @@ GIVEN_ONLY_WHERE_READ = {
     "reconcile/served/forwarding.py",
     # These turn off a setting that is in effect.
     "plan/traffic/checks/comparison_path.py",
-    "sources/kserve/inferenceservice/in_cluster.py",
+    "sources/kserve/inferenceservice/alias/in_cluster.py",
 }
 ADVICE = re.compile(
     rf"(?:^|[;,] |or )(?:use|set|add) [^;,]*(?:{'|'.join(map(re.escape, LIMITED_SETTINGS))})"

@@ -12,6 +12,7 @@ import orjson
 from ingressctl.api.refs import Ref, ref_of, version_of
 from ingressctl.cluster.client import codec, rest
 from ingressctl.cluster.controller import (
+    alias_client,
     mass_change_guard,
     probe_client,
     serving_gate,
@@ -81,6 +82,7 @@ def replace_io(cluster):
     with (
         mock.patch.object(rest, "datetime", LocalClock),
         mock.patch.object(probe_client, "send", cluster.network.send_probe),
+        mock.patch.object(alias_client, "send", cluster.network.send_alias_probe),
         mock.patch.object(serving_runtime, "AutoscalerRuntime", partial(IdleAutoscaler, cluster)),
         # These only poll, which would take most of the CPU time of an idle minute.
         mock.patch.object(mass_change_guard, "POLL_SECONDS", 2.0),

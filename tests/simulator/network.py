@@ -3,10 +3,12 @@
 from collections import Counter
 from typing import NamedTuple
 
+from ingressctl.api.comparison.responses import Response
 from ingressctl.api.knative import ingresses, keys
 from ingressctl.api.refs import Ref, is_alias, labels_of
 from ingressctl.core.kinds import DEPLOYMENT, SERVICE
 from ingressctl.core.model import External
+from ingressctl.core.results.alias_probes import PROBE_HEADER
 from ingressctl.core.results.probes import ProbeResult
 from ingressctl.core.route_format import parse_service
 from ingressctl.core.table import Request
@@ -54,6 +56,11 @@ class Network:
         self._listeners = cluster.installation.listeners
         self._by_service = {listener.service: listener for listener in self._listeners}
         self._by_address = {listener.address: listener for listener in self._listeners}
+        self._probe_timing = type(cluster.timing)(0)
+        self.denials = {}
+        """The status with which a policy denies all requests, by the Service of its gateway."""
+        self.is_controller_isolated = False
+        """Whether an egress policy drops the controller's requests to gateways and models."""
 
     def send(self, host, path=PREDICT, headers=(), *, has_key=True, gateway=""):
         """Return the answers to a request. One for an in-cluster host comes from a pod."""
@@ -92,7 +99,22 @@ class Network:
         is_passed = answer.status == 200 and answer.text in (probe.version, "")
         return ProbeResult(is_passed, "" if is_passed else f"answered {answer.status}")
 
+    async def send_alias_probe(self, probe):
+        """Answer the controller's request through the local gateway, and its direct ones."""
+        calls = [(f"{probe.gateway}:80", probe.host), *((item, item) for item in probe.backends)]
+        responses = []
+        for address, host in calls:
+            name, _, port = address.partition(":")
+            message = _Message(host, probe.path, {PROBE_HEADER: "true"}, has_key=False)
+            answers = self._enter_service(parse_service(name, ""), int(port), message)
+            responses.append(Response(self._probe_timing.choose(answers).status))
+        if self.is_controller_isolated:
+            return [Response(0, failure="connection timed out", is_timeout=True)] * len(calls)
+        return responses
+
     def _enter_gateway(self, listener, message):
+        if status := self.denials.get(listener.service):
+            return message.fail(status, f"a policy of {listener.entry} denies the request")
         gateway = self._cluster.envoy if listener.is_envoy else self._cluster.gateway
         if listener.is_added:
             gateway = self._cluster.added_gateway

@@ -320,8 +320,8 @@ def test_a_later_policy_moves_the_callers_back_and_closes_the_alias(gateway):
         start(cluster, replace(BEHIND_TRANSFORMER, **CANARY))
         require_answers(cluster, PLAIN.format_host("m"))
         cluster.apply(policy)
-        cluster.settle()
-        assert ALIAS not in cluster.api.objects
+        cluster.run(90)
+        assert measure(cluster, ALIAS_HOST) == {"v1": 100}
         assert ALIAS_HOST not in cluster.network.list_loaded_hosts()
         assert "NetworkPolicy" in read_bypass(cluster)["message"]
 

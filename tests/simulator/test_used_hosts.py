@@ -80,7 +80,7 @@ def test_a_removed_host_stays_until_the_graph_has_moved(name, gateway):
         assert not has_service(cluster, name)
 
 
-def test_the_in_cluster_alias_stays_until_the_graph_has_moved():
+def test_the_in_cluster_alias_answers_while_the_graph_moves_back():
     split = build_service(STANDARD)
     split["metadata"]["annotations"][SPLIT_IN_CLUSTER] = "true"
     with Cluster(installations.ENVOY) as cluster:
@@ -91,7 +91,9 @@ def test_the_in_cluster_alias_stays_until_the_graph_has_moved():
         spec = {"podSelector": {}, "ingress": [{"from": [{"podSelector": {}}]}]}
         kind = ("networking.k8s.io/v1", "NetworkPolicy")
         deploy(cluster, split, build(*kind, "own", SERVICE.namespace, spec=spec))
-        assert not has_service(cluster, "m-incluster")
+        cluster.run(90)
+        assert has_service(cluster, "m-incluster")
+        assert not any("incluster" in host for host in cluster.network.list_loaded_hosts())
 
 
 def test_a_router_whose_update_is_refused_keeps_the_hosts_of_its_earlier_graph():

@@ -118,7 +118,7 @@ class IngressConfig(ConfigModel):
     `ingressGateways`: the public gateways that services can select; replaces `ingressGateway`.
     `pathTemplateHosts`: hosts for path-based routes; replaces `ingressDomain`.
     `httpRoutePathMatchType`: set to PathPrefix to avoid regular expressions.
-    `gatewayImplementation`: the Gateway API implementation behind `kserveIngressGateway`.
+    `gatewayImplementation`: the Gateway API implementation of `kserveIngressGateway`'s class.
     `httpProxyClassName`: the class of HTTPProxies, if it differs from `ingressClassName`.
     `ingressTLSSecretName`: the TLS Secret in each service's namespace.
     `ingressAnnotations`: applied to generated Ingresses.
@@ -463,17 +463,15 @@ def find_url_scheme(text: str | None) -> str:
 
 
 @lru_cache(maxsize=64)
-def find_gateway_implementation(text: str | None, gateway: str) -> str:
-    """Return the implementation that the `ingress` key names for a Gateway, or "".
+def load_gateway_implementation(text: str | None) -> IngressConfig | None:
+    """Return the implementation and the Gateways in the `ingress` key, or None if it names none.
 
     Errors in the key's other fields are ignored. Raises ConfigError.
     """
     if text is None or "gatewayimplementation" not in text.lower():
-        return ""
-    fields = ("kserveIngressGateway", "ingressGateways", "gatewayImplementation")
-    config = _load_ingress_fields(text, *fields)
-    is_listed = gateway in (config.kserveIngressGateway, *config.ingressGateways)
-    return config.gatewayImplementation if is_listed else ""
+        return None
+    fields = ("kserveIngressGateway", "ingressGateways", "localGateway", "gatewayImplementation")
+    return _load_ingress_fields(text, *fields)
 
 
 def _check_gateway_certificates(config: IngressConfig) -> None:

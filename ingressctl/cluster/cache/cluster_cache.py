@@ -306,6 +306,7 @@ class ClusterCache:
             if state in ("forbidden", "failing", "starting", "isolated")
             or (state == "absent" and kind in self._served)
         )
+        self.store.incomplete = self.incomplete
         self.isolated = frozenset(
             (*kind, namespace)
             for (kind, namespace), state in self._states.items()

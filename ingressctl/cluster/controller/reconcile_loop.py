@@ -525,7 +525,10 @@ class Controller:
         if write_result.refused:
             self._schedule_retry(ref)
             return
-        self.queue.reset_backoff(ref)
+        if write_result.omitted:
+            self._schedule_retry(ref)
+        else:
+            self.queue.reset_backoff(ref)
         if write_result.needs_trim:
             self.requeue(ref)
         if ref in self._status_delay:

@@ -8,6 +8,7 @@ from ingressctl.api.refs import Kind
 from ingressctl.cluster.background_task import BackgroundTask
 from ingressctl.cluster.cache.cluster_cache import ClusterCache
 from ingressctl.cluster.client.rest import RestClient
+from ingressctl.cluster.controller.alias_prober import AliasProber
 from ingressctl.cluster.controller.pod_prober import PodProber
 from ingressctl.cluster.controller.serving_runtime import ServingTasks
 from ingressctl.cluster.telemetry.events import EventRecorder
@@ -30,6 +31,8 @@ def create(
     """Yield the tasks that the sources of `kinds` need, and attach them to the cache."""
     prober = cache.store.probes = PodProber(lambda ref: queue.add(ref, Priority.CHANGE))
     yield prober
+    aliases = cache.store.alias_probes = AliasProber(lambda ref: queue.add(ref, Priority.CHANGE))
+    yield aliases
     if cache.settings.replaces_serving:
         yield ServingTasks(
             client,

@@ -31,6 +31,8 @@ class WriteResult:
 
     findings: list[Finding] = field(default_factory=list)
     refused: list[Ref] = field(default_factory=list)
+    omitted: list[Ref] = field(default_factory=list)
+    """The rejected objects that nothing else waits for. They are retried too."""
     writes: int = 0
     skipped_ports: list[Ref] = field(default_factory=list)
     """Services whose ports were not updated because of a conflict with another writer."""
@@ -50,11 +52,11 @@ class WriteResult:
         self.has_outage |= error.is_transient
         return error.is_transient and not self.reports_outages
 
-    def reject(self, ref: Ref, text: str) -> None:
+    def reject(self, ref: Ref, text: str, *, is_optional: bool = False) -> None:
         """Record a write that the API server rejected."""
         if ref in self.refused:  # a fallback has failed too
             return
-        self.refused.append(ref)
+        (self.omitted if is_optional else self.refused).append(ref)
         self.findings.append(Finding.of(codes.WRITE_REJECTED, ref, object=str(ref), text=text))
 
 

@@ -451,7 +451,7 @@ class PlanWriter:
             raise error_type(error.status, error.message, reason="Stale")
         if error.reason == api_errors.NAMESPACE_TERMINATING:  # the owner is about to be deleted
             raise StaleWriteError(error.status, error.message, reason="Stale")
-        result.reject(apply.ref, error.message)
+        result.reject(apply.ref, error.message, is_optional=apply.is_optional)
 
     async def refresh(self, ref: Ref, api_version: str) -> None:
         """Reread an object that another client changed, and update the cache."""

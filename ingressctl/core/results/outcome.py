@@ -12,6 +12,7 @@ from ingressctl.api.records import replace
 from ingressctl.api.refs import Kind, Raw, Ref
 from ingressctl.api.refusals import FieldError
 from ingressctl.core.model import Route
+from ingressctl.core.results.alias_probes import AliasProbe
 from ingressctl.core.results.digests import DigestRequest
 from ingressctl.core.results.gateway_waits import GatewayWait
 from ingressctl.core.results.probes import ProbeRequest
@@ -139,8 +140,9 @@ class PrunePolicy(Value, frozen=True):
 
     `everything` is set after an error. `names` protects the objects of components that are not
     ready yet. `remove_public` prunes public routes regardless, and `excluded` objects are pruned in
-    any case. `frozen` makes proxies keep their current routes and use the desired ones only if they
-    have none.
+    any case, unless they are desired. Neither a pause nor the mass-change guard holds a change of
+    those that a source excludes. `frozen` makes proxies keep their current routes and use the
+    desired ones only if they have none.
     """
 
     everything: bool = False
@@ -230,6 +232,7 @@ class Outcome(Value, frozen=True):
     """Patches that end public access. They are sent even if other writes are blocked."""
     alias_provider: str = ""
     """The provider of the routes that have an alias, if the cluster-local gateway has its own."""
+    alias_probe: AliasProbe | None = None
     is_fallback: bool = False
     """Whether the reconciler crashed or was skipped, so that it translated no routes."""
     blocked: tuple[Ref, ...] = ()

@@ -4,13 +4,18 @@ from __future__ import annotations
 
 from typing import Any
 
+from ingressctl.api.refs import Ref
 from ingressctl.core.kinds import SERVICE
 from ingressctl.core.model import Route
 from ingressctl.core.snapshot import Kind
 
+PROBE_FAILURE = "ingressctl.dev/probe-failure"
+"""The annotation with the failed probe for which an alias leads to the predictor."""
+
 
 def build(route: Route) -> dict[str, Any]:
     """Build the Service for a route that has an alias."""
+    failure = {key: text for key, text in route.annotations if key == PROBE_FAILURE}
     return {
         "apiVersion": "v1",
         "kind": "Service",
@@ -18,6 +23,7 @@ def build(route: Route) -> dict[str, Any]:
             "name": route.ref.name,
             "namespace": route.ref.namespace,
             "ownerReferences": [route.owner.reference()],
+            **({"annotations": failure} if failure else {}),
         },
         "spec": {"type": "ExternalName", "externalName": route.alias, "sessionAffinity": "None"},
     }
@@ -26,6 +32,11 @@ def build(route: Route) -> dict[str, Any]:
 def is_dedicated(route: Route) -> bool:
     """Return whether a route exists only for its alias, unlike a Knative-mode service's own."""
     return bool(route.alias) and route.ref.name != route.owner.ref.name
+
+
+def is_direct(alias: Ref, target: Ref) -> bool:
+    """Return whether the target of a service's alias is its predictor, and not a gateway."""
+    return target.namespace == alias.namespace and target.name.endswith("-predictor")
 
 
 def list_written_kinds(declared: tuple[Kind, ...]) -> tuple[Kind, ...]:

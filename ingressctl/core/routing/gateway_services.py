@@ -7,12 +7,15 @@ from typing import NamedTuple
 from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.gateway_features import ENVOY_GATEWAY
 from ingressctl.api.refs import Raw, Ref, annotations_of, ref_of
-from ingressctl.core import presence
-from ingressctl.core.kinds import GATEWAY, GATEWAY_CLASS, SERVICE
+from ingressctl.core import naming, presence
+from ingressctl.core.kinds import GATEWAY, GATEWAY_CLASS, ISTIO_GATEWAY, SERVICE
 from ingressctl.core.routing import envoy_proxies
 from ingressctl.core.snapshot import Reader
 
 ISTIO_SERVICE_TYPE = "networking.istio.io/service-type"
+LOCAL_LABEL = "ingressctl.dev/local-gateway"
+"""Marks a cluster-local Gateway, which aliases use if the configuration names no usable one."""
+_LOCAL_SERVICE = "ingressctl.dev/local-gateway-service"
 
 _ISTIO = "istio.io/gateway-controller"
 _STANDARD_LABEL = f"{GATEWAY[0]}/gateway-name"
@@ -58,6 +61,28 @@ def _predict(gateway: Raw, reader: Reader) -> GatewayService | None:
         return None
     ref = Ref(*SERVICE, own.namespace, f"{own.name}-{name}")
     return GatewayService(ref, annotations_of(gateway).get(ISTIO_SERVICE_TYPE) == "ClusterIP")
+
+
+def list_marked(reader: Reader) -> list[tuple[str, str]]:
+    """Return the NAMESPACE/NAME of each marked Gateway, with the DNS name of its Service.
+
+    Only those beside the configuration count, or a tenant could draw others' calls to its own.
+    """
+    kinds = (kind for kind in (GATEWAY, ISTIO_GATEWAY) if kind not in reader.settings.absent)
+    return [
+        ("/".join(ref_of(obj)[2:]), qualify(annotations_of(obj).get(_LOCAL_SERVICE, ""), reader))
+        for kind in kinds
+        for obj in reader.list(kind, reader.settings.config_namespace, {LOCAL_LABEL: "true"})
+    ]
+
+
+def qualify(host: str, reader: Reader) -> str:
+    """Return a Service's full name. DNS applies no search path to the target of an alias."""
+    name, _, domain = host.partition(".")
+    namespace = domain.removesuffix(".svc")
+    if not namespace or "." in namespace:
+        return host
+    return naming.internal_host(name, namespace, reader.settings.cluster_domain)
 
 
 def is_private(service: Raw) -> bool:

@@ -5,14 +5,16 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Literal
 
-from ingressctl.api.refs import Raw, Ref, annotations_of, labels_of
-from ingressctl.core.kinds import NAMESPACE
+from ingressctl.api.refs import Raw, Ref, annotations_of, labels_of, ref_of
+from ingressctl.core.kinds import NAMESPACE, SERVICE
 from ingressctl.core.snapshot import Reader
 
 IstioMode = Literal["sidecar", "ambient", "outside", "unknown"]
 
 INJECT = "sidecar.istio.io/inject"
 USE_WAYPOINT = "istio.io/use-waypoint"
+WAYPOINT_NAMESPACE = "istio.io/use-waypoint-namespace"
+DEFAULT_ROOT = "istio-system"
 INGRESS_USES_WAYPOINT = "istio.io/ingress-use-waypoint"
 _REVISION = "istio.io/rev"
 _DATAPLANE = "istio.io/dataplane-mode"
@@ -24,14 +26,35 @@ def get_namespace(name: str, reader: Reader) -> Raw:
     return reader.get(Ref(*NAMESPACE, "", name)) or {}
 
 
+def list_istiod_namespaces(reader: Reader) -> list[str]:
+    """Return the namespaces that have a Service of Istio's control plane."""
+    return reader.derived("istiod namespaces", _find_istiod)
+
+
+def list_root_namespaces(reader: Reader) -> tuple[str, ...]:
+    """Return the namespaces whose Istio policies may apply to the whole mesh."""
+    return DEFAULT_ROOT, *list_istiod_namespaces(reader)
+
+
+def _find_istiod(reader: Reader) -> list[str]:
+    found = {ref_of(obj).namespace for obj in reader.list(SERVICE, None, {"app": "istiod"})}
+    return [DEFAULT_ROOT] if DEFAULT_ROOT in found else sorted(found)
+
+
+def is_injection_refused(
+    namespace: Raw, labels: Mapping[str, str], annotations: Mapping[str, str]
+) -> bool:
+    """Return whether the pods or their namespace opt out of Istio's sidecar."""
+    inject = labels.get(INJECT) or annotations.get(INJECT)
+    return inject == "false" or labels_of(namespace).get("istio-injection", "enabled") != "enabled"
+
+
 def get_istio_mode(
     namespace: Raw, labels: Mapping[str, str], annotations: Mapping[str, str]
 ) -> IstioMode:
     """Apply Istio's default rules for sidecar injection, and then those for ambient mode."""
     shared = labels_of(namespace)
-    inject = labels.get(INJECT) or annotations.get(INJECT)
-    is_refused = inject == "false" or shared.get("istio-injection", "enabled") != "enabled"
-    if not is_refused and (
+    if not is_injection_refused(namespace, labels, annotations) and (
         shared.get("istio-injection") == "enabled"
         or labels.get(INJECT) == "true"
         or _REVISION in shared

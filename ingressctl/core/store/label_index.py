@@ -27,9 +27,12 @@ class LabelIndex:
         for obj in objects:
             self.add(obj)
 
-    def find(self, kind: Kind, namespace: str, label: str, value: str) -> list[Ref]:
-        """Return the objects that have this value of an indexed label, sorted."""
-        return sorted(self._by_kind[kind][label].get((namespace, value), ()))
+    def find(self, kind: Kind, namespace: str | None, label: str, value: str) -> list[Ref]:
+        """Return the objects that have this value of an indexed label. None means any namespace."""
+        entries = self._by_kind[kind][label]
+        if namespace is None:
+            return sorted(ref for key, refs in entries.items() if key[1] == value for ref in refs)
+        return sorted(entries.get((namespace, value), ()))
 
     def add(self, obj: SerializedObject) -> None:
         """Index a new object."""

@@ -182,7 +182,7 @@ class ObjectStore(Snapshot):
         self, kind: Kind, namespace: str | None = None, labels: Mapping[str, str] | None = None
     ) -> tuple[Raw, ...]:
         """Return the objects of a kind, sorted. The first label is indexed on its first use."""
-        if not labels or namespace is None:
+        if not labels:
             return super().list(kind, namespace, labels)
         label, value = next(iter(labels.items()))
         if not self._labels.has_label(kind, label):

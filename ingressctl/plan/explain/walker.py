@@ -13,7 +13,7 @@ from typing import NamedTuple
 
 from ingressctl.api.records import replace
 from ingressctl.core.access.policy import CLIENT_HEADER
-from ingressctl.core.model import Access, SetHeaders, WeightedBackend
+from ingressctl.core.model import Access, Service, SetHeaders, WeightedBackend
 from ingressctl.core.table import Hop, InvalidBackend, NoRoute, Request, Table, set_headers
 from ingressctl.core.values import Value
 from ingressctl.plan.explain import listener_handling
@@ -103,6 +103,8 @@ class Walker:
         authenticate: Authenticate | None,
         is_inside: bool = False,
     ) -> Step:
+        if request.entry == MESH:
+            request = self._follow_alias(request)
         table, answer = self._match(request, table)
         is_direct, result = False, None
         if isinstance(answer, NoRoute):
@@ -122,6 +124,15 @@ class Walker:
                 answer = replace(answer, headers={**answer.headers, CLIENT_HEADER: result.client})
         edges = () if status else self._follow(table, request, answer, seen, authenticate)
         return Step(table, request, answer, edges, result, is_direct, is_inside)
+
+    def _follow_alias(self, request: Request) -> Request:
+        """Return a request to an alias of a predictor as one to that predictor's own Service."""
+        reader = self._topology.reader
+        ref = cluster_dns.parse_service_host(request.bare_host, reader.settings.cluster_domain)
+        target = cluster_dns.follow_alias(ref, reader) if ref else None
+        if ref is None or target is None or target == ref:
+            return request
+        return replace(request, host=target.name + request.host[len(ref.name) :])
 
     def _match(self, request: Request, only: Table | None) -> tuple[Table, Hop | NoRoute]:
         """Evaluate the tables of the request's gateway. Routes of other gateways never answer."""
@@ -164,8 +175,17 @@ class Walker:
                 if not is_loop:
                     only = self._find_only_table(table, split, sent)
                     then = self._visit(sent, only, (*seen, visit), authenticate, is_inside)
-            edges.append(Edge(split, share, sent, hop.location, refusal, is_loop, then))
+            edges.append(
+                Edge(self._resolve(split), share, sent, hop.location, refusal, is_loop, then)
+            )
         return tuple(edges)
+
+    def _resolve(self, split: WeightedBackend) -> WeightedBackend:
+        """Return a backend that is an alias of a predictor as that predictor's Service."""
+        if not isinstance(split.target, Service):
+            return split
+        ref = cluster_dns.follow_alias(split.target.ref, self._topology.reader)
+        return split if ref.name == split.target.name else replace(split, target=Service(*ref[2:]))
 
     def _find_only_table(self, table: Table, split: WeightedBackend, sent: Request) -> Table | None:
         """Return Istio's routes if a VirtualService forwards to a gateway that has no others."""

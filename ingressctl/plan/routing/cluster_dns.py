@@ -5,9 +5,12 @@ A pod's resolver expands ``name.ns`` and ``name.ns.svc``, so both short forms ar
 
 from __future__ import annotations
 
+from ingressctl.api.formats.mappings import get_text
+from ingressctl.api.kserve.derived_names import ALIAS_SUFFIX
 from ingressctl.api.refs import Ref
 from ingressctl.core import naming
 from ingressctl.core.model import Service, WeightedBackend
+from ingressctl.core.routing import alias_service
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.table import Hop, Request, SkippedRule, TableRule
 
@@ -30,6 +33,14 @@ def build_direct_hop(
     return Hop(
         request.entry, rule, request.bare_host, request.host, request.path, request.headers, losers
     )
+
+
+def follow_alias(ref: Ref, reader: Reader) -> Ref:
+    """Return the predictor's Service if `ref` is an alias that leads there, and otherwise `ref`."""
+    stored = reader.get(ref) if ref.name.endswith(ALIAS_SUFFIX) else None
+    host = get_text(stored, "spec", "externalName")
+    target = parse_service_host(host, reader.settings.cluster_domain)
+    return target if target and alias_service.is_direct(ref, target) else ref
 
 
 def is_local_host(request: Request, reader: Reader) -> bool:

@@ -193,11 +193,15 @@ def discover(reader: Reader) -> GatewayTopology:
             local.update(
                 f"{ref_of(obj).namespace}/{name}" for obj in reader.list(INFERENCE_SERVICE)
             )
-        own, of_knative = ingress.localGatewayService, ingress.knativeLocalGatewayService
+        own = gateway_services.qualify(ingress.localGatewayService, reader)
+        of_knative = ingress.knativeLocalGatewayService
         if own and (is_qualified or own not in by_host):
             by_host[own] = name
         if of_knative:  # it differs where KServe has a local gateway of its own
             by_host.setdefault(of_knative, knative.local[0][0] if knative.local else name)
+    marked = {service: name for name, service in gateway_services.list_marked(reader)}
+    local.update(marked.values())
+    by_host |= marked
     # KServe's default may name another Gateway for this Service than the one that Knative binds.
     has_config = reader.exists(
         Ref("", "ConfigMap", reader.settings.knative_namespace, "config-istio")

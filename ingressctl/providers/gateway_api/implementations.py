@@ -10,8 +10,9 @@ from ingressctl.api import gateway_features
 from ingressctl.api.formats.mappings import get_text
 from ingressctl.api.gateway_features import Feature, Implementation
 from ingressctl.api.kserve import configmaps
-from ingressctl.api.refs import Raw, Ref
+from ingressctl.api.refs import Raw, Ref, labels_of
 from ingressctl.core.kinds import GATEWAY
+from ingressctl.core.routing import gateway_services
 from ingressctl.core.snapshot import Reader
 
 HEADER_FILTERS = frozenset({"RequestHeaderModifier", "ResponseHeaderModifier"})
@@ -54,7 +55,26 @@ def load_configured(entry: str, reader: Reader) -> Implementation:
     if not reader.settings.controller.routes.reads_extensions:
         return gateway_features.BY_NAME[""]
     text = reader.config(reader.settings.config_namespace, configmaps.NAME, "ingress")
-    return gateway_features.BY_NAME[configmaps.find_gateway_implementation(text, entry)]
+    config = configmaps.load_gateway_implementation(text)
+    if config is None or not _is_configured(entry, config, reader):
+        return gateway_features.BY_NAME[""]
+    return gateway_features.BY_NAME[config.gatewayImplementation]
+
+
+def _is_configured(entry: str, config: configmaps.IngressConfig, reader: Reader) -> bool:
+    """Return whether a Gateway is a public one, or a cluster-local one of the same class."""
+    if entry in (config.kserveIngressGateway, *config.ingressGateways):
+        return True
+    own, public = (_get_manifest(name, reader) for name in (entry, config.kserveIngressGateway))
+    if entry != config.localGateway and gateway_services.LOCAL_LABEL not in labels_of(own):
+        return False
+    classes = {get_text(obj, "spec", "gatewayClassName") for obj in (own, public) if obj}
+    return len(classes) <= 1
+
+
+def _get_manifest(entry: str, reader: Reader) -> Raw:
+    namespace, _, name = entry.rpartition("/")
+    return reader.get_manifest(Ref(*GATEWAY, namespace, name)) or {}
 
 
 def find_configured_name(entry: str, reader: Reader) -> str:

@@ -10,12 +10,13 @@ from __future__ import annotations
 from collections.abc import Container, Iterable, Iterator, Mapping
 
 from ingressctl.api.kserve.inferenceservices import GROUP
-from ingressctl.api.refs import Owner, Raw, Ref, controller_ref, is_alias, ref_of
+from ingressctl.api.refs import Owner, Raw, Ref, annotations_of, controller_ref, is_alias, ref_of
 from ingressctl.api.switches import Switch
 from ingressctl.core.drift import managed_fields
 from ingressctl.core.extensions import get_format
 from ingressctl.core.kinds import KNATIVE_INGRESS, LLM_INFERENCE_SERVICE, SERVICE
 from ingressctl.core.results.outcome import Finding, PrunePolicy
+from ingressctl.core.routing import alias_service
 from ingressctl.core.snapshot import Kind, Reader
 from ingressctl.core.values import Value
 from ingressctl.finding_codes import codes
@@ -174,8 +175,12 @@ def _merge_metadata(stored: Raw, desired: Raw, *, keep_foreign: bool) -> Raw:
 
 
 def _update_service(stored: Raw, desired: Raw) -> Raw | None:
-    """Replace a Service's spec if it differs, keeping its labels and annotations."""
-    stored_spec = stored.get("spec") or {}
-    if all(stored_spec.get(key) == value for key, value in (desired.get("spec") or {}).items()):
+    """Replace a Service's spec if it differs, keeping its labels and others' annotations."""
+    stored_spec, current = stored.get("spec") or {}, annotations_of(stored)
+    others = {key: text for key, text in current.items() if key != alias_service.PROBE_FAILURE}
+    annotations = {**others, **annotations_of(desired)}
+    if annotations != current:
+        stored = {**stored, "metadata": {**stored["metadata"], "annotations": annotations}}
+    elif all(stored_spec.get(key) == value for key, value in (desired.get("spec") or {}).items()):
         return None
     return {**stored, "spec": desired["spec"]}

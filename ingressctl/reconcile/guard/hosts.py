@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Container, Iterable, Mapping
 
 from ingressctl.api.knative import ingresses
+from ingressctl.api.kserve.derived_names import ALIAS_SUFFIX
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, annotations_of, is_alias, kind_of, owner_of, ref_of
 from ingressctl.core import naming
@@ -159,6 +160,12 @@ def select_public(names: set[str], owner: Ref, cluster_domain: str) -> set[str]:
     """Return those of an owner's hosts that are not in-cluster names."""
     names = naming.select_public(names, cluster_domain)
     return {name for name in names if not is_cluster_local(name, owner, cluster_domain)}
+
+
+def omit_alias(names: set[str], owner: Ref) -> set[str]:
+    """Return the hosts other than those of the owner's alias, which answers without a route."""
+    alias = f"{owner.name}{ALIAS_SUFFIX}.{owner.namespace}"
+    return {name for name in names if name != alias and not name.startswith(f"{alias}.svc")}
 
 
 def is_cluster_local(host: str, owner: Ref, cluster_domain: str) -> bool:

@@ -124,7 +124,7 @@ class Protector:
         removed = self._reader.find_removed(evidence, final)
         is_private = cluster_local.is_marked_private(obj) or step.served.visibility.is_private
         if is_private and self._has_public_hosts(step, evidence, old):
-            return self._protect_private(step, old, evidence, removed)
+            return self._protect_private(step, old, evidence, hosts.omit_alias(removed, step.ref))
         if self._before is not None and recovery.is_pending(obj, final.outcome):
             removed |= recovery.find_removed_hosts(
                 obj, evidence, self._before, self._current, list_upcoming()
@@ -135,6 +135,7 @@ class Protector:
             removed = self._select_public(step, removed)
         elif old:
             moved = self._find_moved_hosts(obj, old, step)
+        removed, moved = hosts.omit_alias(removed, step.ref), hosts.omit_alias(moved, step.ref)
         unexplained = removed & self._reader.find_removed(evidence, old) if old else removed
         held = step
         if old and (moved or unexplained != removed or self._keeps_unknown_routes(old)):

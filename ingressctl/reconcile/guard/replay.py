@@ -50,6 +50,7 @@ class Replay(Snapshot):
         objects = _Overlay(cache, config_maps, self.settings, predict_urls=predict_urls)
         super().__init__(objects, cache.index)
         self.is_live, self.probes = cache.is_live, cache.probes
+        self.alias_probes, self.incomplete = cache.alias_probes, cache.incomplete
         self.get_proxied = cache.get_proxied
         self._cache = cache
         self._claims_by_host: dict[str, list[Claim]] | None = None

@@ -32,7 +32,7 @@ def merge(
     if is_paused(obj):
         outcome = replace(outcome, keep=replace(outcome.keep, everything=True, frozen=True))
     source, keep = registry.find_source(obj), outcome.keep
-    served = Served(obj, source, outcome, outcome.route_kinds)
+    served = Served(obj, source, outcome, outcome.route_kinds, misplaced=keep.excluded)
     if policy.translator is Translator.SOURCE:
         served = replace(served, proxied=outcome.routes)
     else:

@@ -60,7 +60,7 @@ class Served(Value, frozen=True):
     choice: GatewayChoice | None = None
     """The public gateways that the owner is limited to."""
     misplaced: frozenset[Ref] = frozenset()
-    """The stored objects that serve the owner at other gateways than the chosen ones."""
+    """The stored objects that serve the owner at a gateway that must not serve it."""
     findings: tuple[Finding, ...] = ()
     """Features that the provider lacks. They are reported with the provider's own findings."""
     hop: EnvoyHop | None = None

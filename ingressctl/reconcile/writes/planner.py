@@ -17,6 +17,7 @@ from ingressctl.api.refs import Kind, Raw, Ref, ref_of, uid_of, version_of
 from ingressctl.core import control_annotations, waits
 from ingressctl.core.control_annotations import is_paused
 from ingressctl.core.results.outcome import Finding, Outcome, ReportRejection
+from ingressctl.core.routing import alias_service
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.core.source.write_policy import Translator
@@ -471,10 +472,14 @@ def _list_applies(
     cannot overwrite newer ones.
     """
     pinned = set(map(ref_of, result.output.objects)) if has_external_weights else ()
+    # No caller moves to an alias that does not exist, so a quota that refuses it does no harm.
+    aliases = {
+        route.ref.name for route in result.outcome.routes if alias_service.is_dedicated(route)
+    }
     for obj in result.changes.created:
         ref = ref_of(obj)
         if ref in desired:
-            yield Apply(ref, desired[ref])
+            yield Apply(ref, desired[ref], is_optional=ref.name in aliases)
     for obj in result.changes.changed:
         ref = ref_of(obj)
         if ref in desired:
@@ -511,4 +516,4 @@ def _order_stages(result: ReconcileResult, applies: Iterable[Apply]) -> Iterator
 
 def _has_route_writes(result: ReconcileResult, applies: Iterable[Apply]) -> bool:
     routes = {ref_of(obj) for obj in result.output.objects}
-    return any(apply.ref in routes for apply in applies)
+    return any(apply.ref in routes and not apply.is_optional for apply in applies)

@@ -33,6 +33,8 @@ class Apply(Value, frozen=True):
     """Whether other owners apply the same object, so that their writes are no conflict."""
     method: Literal["apply", "create", "patch"] = "apply"
     """A server-side apply, a POST, or a merge patch from `stored` to `whole`."""
+    is_optional: bool = False
+    """Whether the other writes and the status proceed if this one is rejected."""
 
     @property
     def changes_ports(self) -> bool:

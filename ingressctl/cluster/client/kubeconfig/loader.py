@@ -42,11 +42,11 @@ def load_context(
     paths = list_search_paths(kubeconfig)
     source = f"kubeconfig {os.pathsep.join(paths)}"
     files = [config for path in paths if (config := read_kubeconfig(path))]
-    if not files and (kubeconfig or not _is_in_cluster()):
+    if not files and (kubeconfig or not is_in_cluster()):
         raise KubeconfigError(f"no kubeconfig found at {os.pathsep.join(paths)}")
     config = _merge(files)
     name = context or config.current_context
-    if not (name or cluster or user) and _is_in_cluster():
+    if not (name or cluster or user) and is_in_cluster():
         return _load_in_cluster()
     if not (name or cluster):
         problem = "has no current context: choose one with --context"
@@ -85,7 +85,8 @@ def _find(entries: Sequence[Entry], kind: str, name: str, source: str) -> Entry:
     )
 
 
-def _is_in_cluster() -> bool:
+def is_in_cluster() -> bool:
+    """Return whether this process runs in a pod with a service account."""
     return bool(
         os.environ.get(incluster_config.SERVICE_HOST_ENV_NAME)
         and os.environ.get(incluster_config.SERVICE_PORT_ENV_NAME)
@@ -105,7 +106,7 @@ def _load_in_cluster() -> ResolvedContext:
 
 
 def _read_pod_namespace() -> str:
-    if not _is_in_cluster():
+    if not is_in_cluster():
         return ""
     file = Path(incluster_config.SERVICE_TOKEN_FILENAME).with_name("namespace")
     try:

@@ -13,11 +13,13 @@ from collections.abc import Iterator, Sequence
 from ingressctl.api.knative import ingresses
 from ingressctl.api.knative.ingresses import KIngress
 from ingressctl.api.kserve import route_labels
+from ingressctl.api.kserve.derived_names import ALIAS_SUFFIX
 from ingressctl.api.refs import Raw, Ref, is_alias, is_terminating, labels_of, ref_of
 from ingressctl.core import naming
 from ingressctl.core.kinds import REFERENCE_GRANT, SERVICE
 from ingressctl.core.results.shared_objects import SharedChanges, SharedObject
-from ingressctl.core.routing import service_protocols
+from ingressctl.core.route_format import parse_service
+from ingressctl.core.routing import alias_service, service_protocols
 from ingressctl.core.snapshot import Reader
 from ingressctl.providers.gateway_api import backends
 from ingressctl.providers.gateway_api.https_redirect import HTTP_PORT
@@ -96,7 +98,11 @@ def _bypass_in_rule(rule: Raw, namespace: str, service: Ref, reader: Reader) -> 
 
     def bypass(backend: Raw) -> Raw:
         stored = reader.get(Ref(*SERVICE, namespace, backend["name"])) or {}
-        if not is_alias(stored) or str(stored["spec"].get("externalName")).rstrip(".") != host:
+        target = str(stored["spec"].get("externalName")).rstrip(".") if is_alias(stored) else ""
+        alias, named = Ref(*SERVICE, namespace, backend["name"]), parse_service(target, "")
+        if alias.name.endswith(ALIAS_SUFFIX) and alias_service.is_direct(alias, named):
+            return {**backend, "name": named.name}
+        if target != host:
             return backend
         return {**backend, "name": service.name, "namespace": service.namespace, "port": HTTP_PORT}
 

@@ -197,6 +197,7 @@ def _build_outcome(scope: ServiceScope, components: ComponentsResult) -> Outcome
         routes=routing.routes,
         provider=provider,
         alias_provider=routing.alias_provider,
+        alias_probe=routing.alias_probe,
         status=status,
         events=(
             *components.events,

@@ -16,6 +16,7 @@ from ingressctl.core import naming
 from ingressctl.core.installed import find_traits
 from ingressctl.core.model import GatewayRef, Route
 from ingressctl.core.provider import Capability, Readiness, Traits
+from ingressctl.core.results.alias_probes import AliasProbe
 from ingressctl.core.results.gateway_waits import GatewayWait
 from ingressctl.core.results.outcome import Finding, PrunePolicy, ReconcileFailure
 from ingressctl.core.snapshot import Reader
@@ -49,8 +50,6 @@ class StatusDraft:
     canary_scales: Mapping[str, Scale] = field(default_factory=dict)
     """The sizes that a rollout gives to the predictor, and to its canary by name."""
     alias_wait: AliasWait = NO_WAIT
-    is_alias_used: bool = False
-    """Whether a caller needs the alias, although the controller gives it to none."""
     gateway_wait: GatewayWait | None = None
     """What IngressReady waits for, if only a gateway keeps it from being True."""
 
@@ -247,3 +246,4 @@ class RoutingResult(Value, frozen=True):
     errors: tuple[ReconcileFailure, ...] = ()
     requeue_after: float | None = None
     alias_provider: str = ""
+    alias_probe: AliasProbe | None = None

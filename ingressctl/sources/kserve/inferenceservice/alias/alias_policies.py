@@ -7,28 +7,36 @@ effect is unknown.
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, Sequence
 from typing import NamedTuple
 
 from ingressctl.api.access.settings import IN_CLUSTER
-from ingressctl.api.formats.mappings import get_mapping, get_text
+from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.kserve.inferenceservices import Component, InferenceService
-from ingressctl.api.refs import Raw, Ref, annotations_of, labels_of, ref_of
+from ingressctl.api.refs import Ref, annotations_of, labels_of
+from ingressctl.core import naming
 from ingressctl.core.kinds import (
     AUTHORIZATION_POLICY,
     DEPLOYMENT,
+    NAMESPACE,
     NETWORK_POLICY,
     PEER_AUTHENTICATION,
+    SERVICE,
 )
 from ingressctl.core.routing import mesh_proxies, network_policies
 from ingressctl.core.routing.network_policies import Pods, Port, Verdict
+from ingressctl.core.routing.service_protocols import list_ports
 from ingressctl.core.snapshot import Reader
-from ingressctl.sources.kserve.inferenceservice.alias import local_gateway
+from ingressctl.sources.kserve.inferenceservice.alias import (
+    istio_policies,
+    local_gateway,
+    stored_alias,
+)
+from ingressctl.sources.kserve.inferenceservice.alias.istio_policies import Calls
 from ingressctl.sources.kserve.inferenceservice.alias.local_gateway import LocalGateway
 from ingressctl.sources.kserve.pods.names import SERVICE_LABEL
 
-_KINDS = (NETWORK_POLICY, AUTHORIZATION_POLICY, PEER_AUTHENTICATION)
-_ISTIO_ROOT = "istio-system"
+_KINDS = (NAMESPACE, NETWORK_POLICY, AUTHORIZATION_POLICY, PEER_AUTHENTICATION)
 
 
 class PodMetadata(NamedTuple):
@@ -44,22 +52,41 @@ def read_pods(service: InferenceService, component: str, reader: Reader) -> PodM
     return _read_pods(service, component, spec, service.object_name(component), reader)
 
 
-def find_bypassed(service: InferenceService, gateway: LocalGateway, reader: Reader) -> str:
+def read_service_label(service: InferenceService, key: str, reader: Reader) -> str:
+    """Return a label of the predictor's Service, or else of its namespace."""
+    namespace = mesh_proxies.get_namespace(service.namespace, reader)
+    labels = {**labels_of(namespace), **service.labels, **(service.spec.predictor.labels or {})}
+    return labels.get(key, "")
+
+
+def is_protected(service: InferenceService) -> bool:
+    """Return whether the service's keys and limits apply at the cluster-local gateway."""
+    return service.annotations.get(IN_CLUSTER, "").lower() == "true"
+
+
+def find_bypassed(
+    service: InferenceService, gateway: LocalGateway, hosts: Sequence[str], reader: Reader
+) -> str:
     """Return why the alias may let a client past a policy or be stopped by one, or ""."""
-    if service.annotations.get(IN_CLUSTER, "").lower() == "true":
+    if is_protected(service):
         return f"{IN_CLUSTER} restricts the calls that pass the cluster-local gateway"
-    unreadable = reader.settings.forbidden.intersection(_KINDS)
-    if unreadable and reader.snapshot.is_live:  # a command's user may see less than the controller
-        return f"the controller may not list objects of the kind {min(unreadable)[1]}"
     anyone = Pods()
     open_to_all = (
-        network_policies.evaluate(anyone, pods, Port(), reader)
-        for pods in _list_backends(service, reader)
+        network_policies.evaluate(anyone, pods, port, reader)
+        for pods in _list_backends(service, reader).values()
+        for port in _list_ports(service, reader)
     )
     for verdict in (*open_to_all, *_evaluate_path(service, gateway, reader)):
         if not verdict.is_admitted:
             return _describe(verdict.policies[0])
-    return _check_mesh(service, gateway, reader)
+    namespace = mesh_proxies.get_namespace(service.namespace, reader)
+    if mesh_proxies.has_other_sidecar(namespace, *read_pods(service, "predictor", reader)):
+        return "the predictor is in a mesh whose policies ingressctl cannot read"
+    if policy := next(_iter_istio_policies(service, gateway, hosts, reader), None):
+        return _describe(policy)
+    if stored_alias.read_gateway_host(service, reader):
+        return ""  # a list that is denied for a moment must not end a split that serves
+    return _find_unreadable(service, gateway, reader)
 
 
 def find_blocking(service: InferenceService, gateway: LocalGateway, reader: Reader) -> Ref | None:
@@ -85,65 +112,101 @@ def _read_pods(
     )
 
 
-def _list_backends(service: InferenceService, reader: Reader) -> Iterator[Pods]:
-    """Yield the pods of the predictor and of each canary, which inherits its labels."""
+def _list_backends(service: InferenceService, reader: Reader) -> dict[str, Pods]:
+    """Return the pods behind each Service. A canary inherits the labels of the predictor."""
     stable = read_pods(service, "predictor", reader).labels
-    yield Pods(service.namespace, stable, has_all_labels=True)
+    labels = {service.object_name("predictor"): stable}
     for canary in service.canaries:
         name = service.canary_name(canary)
         own = _read_pods(service, "predictor", canary.predictor, name, reader).labels
-        yield Pods(service.namespace, {**stable, **own}, has_all_labels=True)
+        labels[name] = {**stable, **own}
+    return {name: Pods(service.namespace, own, has_all_labels=True) for name, own in labels.items()}
+
+
+def _list_ports(service: InferenceService, reader: Reader) -> list[Port]:
+    """Return the ports of the predictor's pods, or one unknown port."""
+    stored = reader.get(Ref(*SERVICE, service.namespace, service.object_name("predictor"))) or {}
+    return [_parse_port(port.get("targetPort")) for port in list_ports(stored)] or [Port()]
+
+
+def _parse_port(target: object) -> Port:
+    return Port(target) if isinstance(target, int) else Port(0, str(target) if target else None)
+
+
+def _read_proxy(gateway: LocalGateway, reader: Reader) -> tuple[Pods, Port]:
+    """Return the gateway's pods, and the port at which they get the alias's requests."""
+    stored = reader.get(gateway.service) or {}
+    proxy = Pods(gateway.service.namespace, get_mapping(stored, "spec", "selector"))
+    return proxy, _parse_port(local_gateway.get_target_port(stored))
 
 
 def _evaluate_path(
     service: InferenceService, gateway: LocalGateway, reader: Reader
 ) -> Iterator[Verdict]:
     """Evaluate the connection from the callers to the gateway, and those to the backends."""
-    stored = reader.get(gateway.service) or {}
-    proxy = Pods(gateway.service.namespace, get_mapping(stored, "spec", "selector"))
-    target = local_gateway.get_target_port(stored)
-    port = Port(target) if isinstance(target, int) else Port(0, str(target) if target else None)
+    proxy, port = _read_proxy(gateway, reader)
     callers = Pods(service.namespace)
     if service.spec.transformer is not None:
         labels = read_pods(service, "transformer", reader).labels
         callers = Pods(service.namespace, labels, has_all_labels=True)
     yield network_policies.evaluate(callers, proxy, port, reader)
-    for backend in _list_backends(service, reader):
-        yield network_policies.evaluate(proxy, backend, Port(), reader)
+    for backend in _list_backends(service, reader).values():
+        yield network_policies.evaluate(proxy, backend, _list_ports(service, reader)[0], reader)
 
 
-def _check_mesh(service: InferenceService, gateway: LocalGateway, reader: Reader) -> str:
+def _iter_istio_policies(
+    service: InferenceService, gateway: LocalGateway, hosts: Sequence[str], reader: Reader
+) -> Iterator[Ref]:
+    """Yield Istio's policies that may tell calls through the alias from direct ones."""
+    roots = mesh_proxies.list_root_namespaces(reader)
+    proxy, port = _read_proxy(gateway, reader)
+    home, _, name = gateway.name.rpartition("/")
+    is_istios = not local_gateway.is_outside_istio(gateway, reader)
+    yield from istio_policies.iter_restricting(
+        Calls(proxy, hosts, port.number, {("Gateway", home, name)}),
+        (proxy.namespace, *(roots if is_istios else ())),
+        reader,
+    )
+
     namespace = mesh_proxies.get_namespace(service.namespace, reader)
     predictor = read_pods(service, "predictor", reader)
-    if mesh_proxies.has_other_sidecar(namespace, *predictor):
-        return "the predictor is in a mesh whose policies ingressctl cannot read"
-    selector = get_mapping(reader.get(gateway.service) or {}, "spec", "selector")
-    proxy = Pods(gateway.service.namespace, selector)
-    policies = list(filter(_may_deny, _list_policies(AUTHORIZATION_POLICY, proxy, reader)))
-    if mesh_proxies.get_istio_mode(namespace, *predictor) != "outside":
-        for pods in _list_backends(service, reader):
-            policies += filter(_may_deny, _list_policies(AUTHORIZATION_POLICY, pods, reader))
-            policies += filter(_is_strict, _list_policies(PEER_AUTHENTICATION, pods, reader))
-    return _describe(ref_of(policies[0])) if policies else ""
+    mode = mesh_proxies.get_istio_mode(namespace, *predictor)
+    if mode == "outside" and mesh_proxies.is_injection_refused(namespace, *predictor):
+        return
+    # Istio can be set to inject sidecars without any label, so a namespace's own policies count.
+    roots = () if mode == "outside" else roots
+    waypoint = _find_waypoint(service, reader)
+    for name, pods in _list_backends(service, reader).items():
+        full = naming.internal_host(name, service.namespace, reader.settings.cluster_domain)
+        direct = (name, *naming.with_short_forms(full, reader.settings.cluster_domain))
+        targets = {("Service", service.namespace, name), *waypoint}
+        calls = Calls(pods, (*hosts, *direct), 0, targets, is_passed_directly=True)
+        homes = (service.namespace, *roots, *(home for _, home, _ in waypoint))
+        yield from istio_policies.iter_restricting(calls, homes, reader)
+        yield from istio_policies.iter_strict(pods, roots, reader)
 
 
-def _list_policies(kind: tuple[str, str], pods: Pods, reader: Reader) -> Iterator[Raw]:
-    """Yield Istio's policies that may apply to the pods. One with `targetRefs` has no selector."""
-    for namespace in dict.fromkeys((pods.namespace, _ISTIO_ROOT)):
-        for policy in reader.list(kind, namespace):
-            selector = get_mapping(policy, "spec", "selector")
-            if network_policies.match_pods(selector, pods) is not False:
-                yield policy
+def _find_waypoint(service: InferenceService, reader: Reader) -> list[tuple[str, str, str]]:
+    """Return the kind, namespace and name of the predictor's waypoint, if it has one."""
+    name = read_service_label(service, mesh_proxies.USE_WAYPOINT, reader)
+    home = read_service_label(service, mesh_proxies.WAYPOINT_NAMESPACE, reader)
+    return [] if name in ("", "none") else [("Gateway", home or service.namespace, name)]
 
 
-def _may_deny(policy: Raw) -> bool:
-    spec, action = get_mapping(policy, "spec"), get_text(policy, "spec", "action") or "ALLOW"
-    if action == "AUDIT" or annotations_of(policy).get("istio.io/dry-run") == "true":
-        return False
-    return action != "ALLOW" or {} not in (spec.get("rules") or ())
-
-
-def _is_strict(policy: Raw) -> bool:
-    spec = get_mapping(policy, "spec")
-    settings = (spec.get("mtls"), *get_mapping(spec, "portLevelMtls").values())
-    return any(get_text(setting, "mode") == "STRICT" for setting in settings)
+def _find_unreadable(service: InferenceService, gateway: LocalGateway, reader: Reader) -> str:
+    """Return which policies the controller cannot see, or "". A command's user may see less."""
+    if not reader.snapshot.is_live:
+        return ""
+    namespace = mesh_proxies.get_namespace(service.namespace, reader)
+    mode = mesh_proxies.get_istio_mode(namespace, *read_pods(service, "predictor", reader))
+    homes = {service.namespace, gateway.service.namespace}
+    if mode != "outside" and AUTHORIZATION_POLICY not in reader.settings.absent:
+        istiod = mesh_proxies.list_istiod_namespaces(reader) or [mesh_proxies.DEFAULT_ROOT]
+        homes.update(istiod, (home for _, home, _ in _find_waypoint(service, reader)))
+    watched = reader.settings.watched_namespaces
+    if watched and (unwatched := homes.difference(watched)):
+        return f"the controller does not watch the policies in namespace {min(unwatched)}"
+    for group, kind, home in sorted(reader.snapshot.incomplete, key=str):
+        if (group, kind) in _KINDS and (home is None or home in homes):
+            return f"the controller cannot list objects of the kind {kind}"
+    return ""

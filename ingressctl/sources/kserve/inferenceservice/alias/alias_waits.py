@@ -7,33 +7,34 @@ from __future__ import annotations
 
 from datetime import datetime
 
-from ingressctl.api.formats.mappings import get_text
 from ingressctl.api.formats.timestamps import parse_timestamp
 from ingressctl.api.kserve.inferenceservices import InferenceService
-from ingressctl.api.refs import Raw, Ref, is_alias, kind_of, ref_of
+from ingressctl.api.refs import Raw, Ref, kind_of
 from ingressctl.core import waits
 from ingressctl.core.drift import managed_fields
 from ingressctl.core.extensions import get_format
 from ingressctl.core.kinds import DEPLOYMENT
 from ingressctl.core.model import GatewayRef, HostGroup, Route
 from ingressctl.core.snapshot import Reader
-from ingressctl.core.status import stored_routes
+from ingressctl.core.status import workload_progress
 from ingressctl.core.values import Value
-from ingressctl.sources.kserve.common import domain_templates
-from ingressctl.sources.kserve.inferenceservice.alias import in_cluster
+from ingressctl.sources.kserve.inferenceservice.alias import in_cluster, stored_alias
+from ingressctl.sources.kserve.inferenceservice.alias.in_cluster import Split
 from ingressctl.sources.kserve.inferenceservice.alias.local_gateway import LocalGateway
 
 
 class AliasWait(Value, frozen=True):
-    """What must stay as it is, because the alias is new or moves to another gateway."""
+    """What must stay as it is, because the alias is new or changes its target."""
 
     holds_callers: bool = False
-    """Whether the callers keep the predictor's Service, because the alias does not answer yet."""
-    former_host: str = ""
-    """The previous gateway's Service, for as long as the alias must still resolve to it."""
+    """Whether the callers keep the predictor's Service, because the alias is not ready for them."""
+    holds_target: bool = False
+    """Whether the alias keeps its target, because the gateway has not answered for it yet."""
     keeps_former_route: bool = False
+    """Whether DNS caches or open connections may still send callers to a previous gateway."""
     former_gateways: tuple[str, ...] = ()
     """The previous gateways, if the new route takes the place of their route object."""
+    is_probe_due: bool = False
 
 
 NO_WAIT = AliasWait()
@@ -41,68 +42,117 @@ NO_WAIT = AliasWait()
 
 def find(service: InferenceService, reader: Reader, now: datetime) -> AliasWait:
     """Return the wait of a Standard-mode service. Raises ConfigError."""
-    gateway = in_cluster.select(service, reader).gateway if reader.snapshot.is_live else None
-    if gateway is None:
+    if not reader.snapshot.is_live:
         return NO_WAIT
-    alias = reader.get(in_cluster.get_alias_ref(service))
-    if alias is not None and (move := _find_move(service, alias, gateway, reader, now)):
-        return move
-    if in_cluster.has_moved(service, reader) or not _has_callers(service, reader):
-        return NO_WAIT
-    if alias is None or not _is_loaded(service, gateway, reader, now):
-        return AliasWait(holds_callers=True)
+    split = in_cluster.select(service, reader)
+    if split.alias_gateway:
+        return _find_arrival(service, split, split.alias_gateway, reader, now)
+    is_exposed = split.obstacle is not None and split.obstacle.is_exposure
+    is_draining = split.is_kept and not is_exposed and _is_draining(service, reader, now)
+    return AliasWait(keeps_former_route=is_draining, is_probe_due=True)
+
+
+def _find_arrival(
+    service: InferenceService, split: Split, gateway: LocalGateway, reader: Reader, now: datetime
+) -> AliasWait:
+    """Order four steps: write the route, probe it, point the alias at it, and move the callers."""
+    routes = stored_alias.list_routes(service, reader)
+    kinds = reader.providers[gateway.provider].kinds
+    own = [route for route in routes if kind_of(route) in kinds]
+    host = in_cluster.list_alias_hosts(service, reader)[0].name
+    attached = {
+        name for obj in own for name in get_format(obj, reader.providers).list_gateways(obj, host)
+    }
+    # Routes that are served over xDS have no object, and are sent before the alias is written.
+    is_attached = gateway.name in attached or not kinds
+    is_loaded = is_attached and _is_loaded(service, gateway, own, reader, now)
+    is_served = is_loaded and split.is_confirmed
+    is_probe_due = is_attached and (
+        is_loaded or split.probe_result is not None or not _is_report_awaited(own, reader, now)
+    )
+
+    alias, is_new = stored_alias.find(service, reader), not _has_callers(service, reader)
+    current = stored_alias.read_gateway_host(service, reader)
+    former = tuple(sorted(attached - {gateway.name}))
+    if current == gateway.host:
+        has_former = bool(former) or len(own) < len(routes)
+        is_leaving = has_former and _is_cached(alias, waits.DNS_SECONDS, reader, now)
+    else:
+        is_leaving = bool(current)
+    return AliasWait(
+        holds_callers=not is_new and _holds_callers(service, is_served, reader, now),
+        holds_target=current != gateway.host and not (is_served or (is_new and alias is None)),
+        keeps_former_route=is_leaving,
+        former_gateways=former if is_leaving else (),
+        is_probe_due=is_probe_due,
+    )
+
+
+def _holds_callers(
+    service: InferenceService, is_served: bool, reader: Reader, now: datetime
+) -> bool:
+    """Return whether the callers must use the predictor's Service. A quota may refuse the alias."""
+    alias = stored_alias.find(service, reader)
+    if alias is None:
+        return True
+    if in_cluster.has_moved(service, reader):
+        return False
+    if not (is_served and stored_alias.read_gateway_host(service, reader)):
+        return True
     created = parse_timestamp(alias["metadata"].get("creationTimestamp"))
-    return AliasWait(holds_callers=waits.wait_for_settling(created, reader, now))
+    return waits.wait_for_settling(created, reader, now)
 
 
 def _has_callers(service: InferenceService, reader: Reader) -> bool:
-    """The transformer of a new service starts with the alias, so that it is not replaced."""
-    transformer = Ref(*DEPLOYMENT, service.namespace, f"{service.name}-transformer")
-    return "address" in service.status or reader.exists(transformer)
+    """Return whether any client may already call the predictor.
+
+    The transformer of a new service starts with the alias, so that it is not replaced.
+    """
+    return "address" in service.status or reader.exists(_get_transformer(service))
 
 
-def _find_move(
-    service: InferenceService, alias: Raw, gateway: LocalGateway, reader: Reader, now: datetime
-) -> AliasWait | None:
-    """The new gateway gets the route first, and the old one keeps it while DNS caches expire."""
-    routes = _list_routes(service, reader)
-    kinds = reader.providers[gateway.provider].kinds
-    host = domain_templates.format_internal_host(service, ref_of(alias).name, reader)
-    attached = {
-        name
-        for route in routes
-        if kind_of(route) in kinds
-        for name in get_format(route, reader.providers).list_gateways(route, host)
-    }
-    former = tuple(sorted(attached - {gateway.name}))
-    current = get_text(alias, "spec", "externalName")
-    if current != gateway.host:
-        is_attached = gateway.name in attached or not kinds
-        is_served = is_attached and _is_loaded(service, gateway, reader, now)
-        holds_callers = not in_cluster.has_moved(service, reader)
-        return AliasWait(holds_callers, "" if is_served else current, True, former)
-    has_former = former or any(kind_of(route) not in kinds for route in routes)
-    written = managed_fields.get_last_write_time(alias)
-    if has_former and waits.wait(waits.DNS_SECONDS, written, reader, now):
-        return AliasWait(keeps_former_route=True, former_gateways=former)
-    return None
+def _get_transformer(service: InferenceService) -> Ref:
+    return Ref(*DEPLOYMENT, service.namespace, f"{service.name}-transformer")
 
 
-def _list_routes(service: InferenceService, reader: Reader) -> list[Raw]:
-    stored = stored_routes.list_objects(service.owner, reader)
-    name = in_cluster.get_route_name(service)
-    return [obj for obj in stored if ref_of(obj).name == name and not is_alias(obj)]
+def _is_draining(service: InferenceService, reader: Reader, now: datetime) -> bool:
+    """Return whether callers may still reach the gateway that the alias has left.
+
+    The pods of a transformer that is moving back keep their connections until they are replaced.
+    """
+    if stored_alias.read_gateway_host(service, reader):
+        return True
+    transformer = reader.get(_get_transformer(service))
+    is_moving = transformer and workload_progress.may_serve_earlier_template(transformer)
+    seconds = waits.HANDOVER_SECONDS if is_moving else waits.DNS_SECONDS
+    return _is_cached(stored_alias.find(service, reader), seconds, reader, now)
+
+
+def _is_cached(alias: Raw | None, seconds: float, reader: Reader, now: datetime) -> bool:
+    """Return whether the alias has changed within this time."""
+    written = managed_fields.get_last_write_time(alias) if alias else None
+    return bool(waits.wait(seconds, written, reader, now))
 
 
 def _is_loaded(
-    service: InferenceService, gateway: LocalGateway, reader: Reader, now: datetime
+    service: InferenceService,
+    gateway: LocalGateway,
+    routes: list[Raw],
+    reader: Reader,
+    now: datetime,
 ) -> bool:
-    """Routes that are served over xDS have no object, and are sent before the alias is written."""
-    provider = reader.providers[gateway.provider]
-    routes = [obj for obj in _list_routes(service, reader) if kind_of(obj) in provider.kinds]
-    if provider.kinds and not routes:
-        return False
+    """Return whether the gateway has accepted the routes, and has had the time to load them."""
     group = HostGroup((), (GatewayRef("gateway", gateway.name, reach="local"),), ())
-    ref = service.ref._replace(name=in_cluster.get_route_name(service))
-    is_accepted = provider.readiness(Route(ref, service.owner, (group,)), reads=reader).ready
+    route = Route(
+        service.ref._replace(name=stored_alias.get_name(service)), service.owner, (group,)
+    )
+    is_accepted = reader.providers[gateway.provider].readiness(route, reads=reader).ready
     return bool(is_accepted) and not waits.wait_for_gateways(routes, reader, now)
+
+
+def _is_report_awaited(routes: list[Raw], reader: Reader, now: datetime) -> bool:
+    """Return whether a gateway that has not accepted the routes may merely be slow."""
+    seconds = reader.snapshot.settle * waits.REPORT_SETTLE_TIMES
+    remaining = waits.compute_since_write(routes, seconds, now)
+    reader.requeue_after(remaining)
+    return bool(remaining)

@@ -3,6 +3,7 @@
 The predictor's Service leads only to the stable pods, so callers get another name. That *alias* is
 an ExternalName Service for the cluster-local gateway, which has a weighted route for it. A service
 gets its alias with its first canary and keeps it, because moving a caller restarts its pods.
+Whenever no gateway may or can serve the alias, it leads to the predictor's own Service instead.
 
 A caller whose proxy applies a mesh's routes does not have to move. Where the namespace shows such
 proxies, the predictor's own Service therefore gets a weighted route too.
@@ -10,46 +11,78 @@ proxies, the predictor's own Service therefore gets a weighted route too.
 
 from __future__ import annotations
 
-import re
 from collections.abc import Mapping
 
+from ingressctl.api import containers
 from ingressctl.api.annotations import keys
-from ingressctl.api.formats.mappings import get_list, get_mapping, get_text
+from ingressctl.api.formats.mappings import get_mapping, get_text, list_items
 from ingressctl.api.kserve.inferenceservices import (
     KIND,
     InferenceService,
     is_openshift_auth_requested,
 )
-from ingressctl.api.refs import Ref, labels_of
+from ingressctl.api.records import replace
+from ingressctl.api.refs import Kind, Ref
 from ingressctl.api.switches import Switch
-from ingressctl.core import control_annotations, naming
+from ingressctl.core import callers, control_annotations, naming
 from ingressctl.core.installed import find_traits
 from ingressctl.core.kinds import DEPLOYMENT, SERVICE
 from ingressctl.core.model import Host
 from ingressctl.core.provider import Provider
+from ingressctl.core.results.alias_probes import AliasProbeResult
 from ingressctl.core.route_format import has_service_reference
 from ingressctl.core.routing import mesh_proxies
 from ingressctl.core.snapshot import Reader
+from ingressctl.core.status import conditions
 from ingressctl.core.values import Value
 from ingressctl.sources.kserve.common import configuration, deployment_modes, domain_templates
-from ingressctl.sources.kserve.inferenceservice.alias import alias_policies, local_gateway
+from ingressctl.sources.kserve.inferenceservice.alias import (
+    alias_policies,
+    local_gateway,
+    stored_alias,
+)
 from ingressctl.sources.kserve.inferenceservice.alias.local_gateway import LocalGateway, Obstacle
 
 ANNOTATION = keys.SPLIT_IN_CLUSTER
 ANNOTATION_PATH = f"metadata.annotations[{ANNOTATION}]"
 CONSENT = "gateway"
 """The annotation's value with which an owner accepts that calls pass the gateway."""
-_USE_SSL = re.compile(r"--predictor_use_ssl[= ]+(?i:t|y|on|1)")
+_GIVE_CONSENT = (
+    "if every client of that gateway may call the predictor, and its policies admit these calls, "
+    f'annotate the service with {ANNOTATION}: "{CONSENT}"'
+)
 
 
 class Split(Value, frozen=True):
     """How a Standard-mode service's in-cluster calls are split."""
 
-    gateway: LocalGateway | None = None
-    """The gateway behind the alias, if callers should use the alias."""
+    candidate: LocalGateway | None = None
+    """The gateway to probe, unless a setting or a policy rules it out."""
     has_mesh_route: bool = False
     obstacle: Obstacle | None = None
-    """Why the service has no alias, although it needs one."""
+    """Why no gateway serves the alias, although the service needs one."""
+    is_kept: bool = False
+    """Whether the alias must answer even without a gateway, because it may have callers."""
+    is_declined: bool = False
+    """Whether the owner keeps the callers at the predictor's Service."""
+    probe_result: AliasProbeResult | None = None
+    is_confirmed: bool = False
+    """Whether the gateway has passed the probe, or is trusted without one."""
+
+    @property
+    def alias_gateway(self) -> LocalGateway | None:
+        """The gateway behind the alias, which splits the calls of every caller that names it."""
+        return None if self.obstacle else self.candidate
+
+    @property
+    def gateway(self) -> LocalGateway | None:
+        """The gateway behind the alias, if callers should use the alias."""
+        return None if self.is_declined else self.alias_gateway
+
+    @property
+    def routed_gateway(self) -> LocalGateway | None:
+        """The gateway that has the route. One that fails the probe keeps it, so it can recover."""
+        return None if self.obstacle and self.obstacle.closes_route else self.candidate
 
 
 NO_SPLIT = Split()
@@ -66,18 +99,13 @@ def is_requested(service: InferenceService) -> bool:
 
 
 def get_route_name(service: InferenceService) -> str:
-    """Return the name of the route and its alias. It is no longer than the predictor's name."""
-    return f"{service.name}-incluster"
+    """Return the name of the route and its alias."""
+    return stored_alias.get_name(service)
 
 
 def get_mesh_route_name(service: InferenceService, *, has_alias: bool) -> str:
     """Return the name of the mesh's route, which gives way to that of the alias."""
     return f"{get_route_name(service)}-mesh" if has_alias else get_route_name(service)
-
-
-def get_alias_ref(service: InferenceService) -> Ref:
-    """Return the Service that resolves to the cluster-local gateway."""
-    return Ref(*SERVICE, service.namespace, get_route_name(service))
 
 
 def list_alias_hosts(service: InferenceService, reader: Reader) -> tuple[Host, ...]:
@@ -99,17 +127,7 @@ def find_provider(reader: Reader) -> Provider | None:
 
 def select(service: InferenceService, reader: Reader) -> Split:
     """Return how the service's in-cluster calls are split. Raises ConfigError."""
-    if not _is_needed(service, reader):
-        return NO_SPLIT
-    if obstacle := _check_controller(service, reader):
-        return Split(obstacle=obstacle)
-    has_mesh_route = _has_mesh_route(service, reader)
-    found = find_gateway(service, reader)
-    if isinstance(found, Obstacle):
-        return Split(None, has_mesh_route, found)
-    if obstacle := check_policies(service, found, reader):
-        return Split(None, has_mesh_route, obstacle)
-    return Split(found, has_mesh_route)
+    return reader.memoized(service.raw, Split, lambda: _decide(service, reader))
 
 
 def resolve_service_name(
@@ -117,54 +135,41 @@ def resolve_service_name(
 ) -> str:
     """Return the Service that a component should call for `predictor`. "" is any other caller."""
     split = select(service, reader)
-    if split.gateway is None or component == "explainer":
+    if component == "explainer" or not (split.gateway or _keeps_callers(service, split, reader)):
         return predictor
     if component and split.has_mesh_route and has_proxy(service, component, reader):
         return predictor
     return get_route_name(service)
 
 
-def find_gateway(service: InferenceService, reader: Reader) -> LocalGateway | Obstacle:
+def find_gateway(
+    service: InferenceService, reader: Reader, mode: str = "Standard"
+) -> LocalGateway | Obstacle:
     """Return the gateway that could serve the alias. Raises ConfigError."""
-    found = _check_controller(service, reader) or local_gateway.find(service.namespace, reader)
+    obstacle = _check_controller(service, reader) if mode == "Standard" else None
+    found = obstacle or local_gateway.find(service.namespace, reader, mode)
     if isinstance(found, Obstacle):
         return found
-    kinds = (SERVICE, *reader.providers[found.provider].kinds[:1], KIND)
-    for ref in (Ref(*kind, service.namespace, get_route_name(service)) for kind in kinds):
-        stored = reader.get(ref)
-        if stored is not None and not service.owner.controls(stored):
-            return Obstacle(f"{ref} has the name of the alias", f"rename or delete {ref}")
-    return found
+    return _check_name(service, reader.providers[found.provider].kinds[:1], reader) or found
 
 
-def check_policies(
-    service: InferenceService, gateway: LocalGateway, reader: Reader
-) -> Obstacle | None:
-    """Return the policy or setting that keeps callers from moving to the gateway."""
-    if _calls_with_tls(service):
-        reason = "the predictor is called over TLS, which the cluster-local gateway would not pass"
-        return Obstacle(reason, "use Knative mode")
-    if policy := alias_policies.find_blocking(service, gateway, reader):
-        return Obstacle(
-            f"{policy} stops calls through the cluster-local gateway",
-            f"let {policy} admit the calls to and from the pods of {gateway.service}",
-        )
-    # The built-in gateway never had another way to split, so "true" has always meant the alias.
-    is_built_in = find_traits(gateway.provider, reader).in_cluster_split == "gateway"
-    if get_setting(service) == CONSENT or (is_built_in and is_requested(service)):
-        return None
-    reason = alias_policies.find_bypassed(service, gateway, reader)
-    remedy = (
-        "if every client of that gateway may call the predictor, and its policies admit these "
-        f'calls, annotate the service with {ANNOTATION}: "{CONSENT}"'
-    )
-    return Obstacle(reason, remedy) if reason else None
+def is_named(service: InferenceService, reader: Reader) -> bool:
+    """Return whether a manifest names the alias, so that the controller cannot move that caller."""
+    return any(callers.list_callers(service, get_route_name(service), reader))
+
+
+def is_awaiting_probe(service: InferenceService, reader: Reader) -> bool:
+    """Return whether the alias has callers, but leads to the predictor until the probe passes."""
+    if reader.snapshot.alias_probes is None or not select(service, reader).alias_gateway:
+        return False
+    if stored_alias.read_gateway_host(service, reader):
+        return False
+    return is_named(service, reader) or is_requested(service) or has_moved(service, reader)
 
 
 def has_alias(service: InferenceService, reader: Reader) -> bool:
     """Return whether the service's alias is stored."""
-    stored = reader.get(get_alias_ref(service))
-    return stored is not None and service.owner.controls(stored)
+    return stored_alias.find(service, reader) is not None
 
 
 def has_moved(service: InferenceService, reader: Reader) -> bool:
@@ -174,6 +179,12 @@ def has_moved(service: InferenceService, reader: Reader) -> bool:
         ref = Ref(*DEPLOYMENT, service.namespace, service.object_name("transformer"))
         return has_service_reference(get_mapping(reader.get(ref), "spec"), get_route_name(service))
     return has_service_reference(address, get_route_name(service))
+
+
+def read_transformer_flag(service: InferenceService, name: str) -> str:
+    """Return the value of a flag of the transformer's first container, or ""."""
+    listed = list_items(get_mapping(service.raw, "spec", "transformer"), "containers")
+    return containers.get_flag(next(iter(listed), {}), name)
 
 
 def applies_mesh_routes(
@@ -186,7 +197,9 @@ def applies_mesh_routes(
     namespace = mesh_proxies.get_namespace(service.namespace, reader)
     mode = mesh_proxies.get_istio_mode(namespace, labels, annotations)
     if mode == "ambient":  # without a waypoint, only connections are forwarded
-        return _get_waypoint_label(service, mesh_proxies.USE_WAYPOINT, reader) not in ("", "none")
+        return alias_policies.read_service_label(
+            service, mesh_proxies.USE_WAYPOINT, reader
+        ) not in ("", "none")
     reads_http_routes = find_traits(_select_provider(reader), reader).route_api == "HTTPRoute"
     return mode == "sidecar" or (
         reads_http_routes and mesh_proxies.has_other_sidecar(namespace, labels, annotations)
@@ -216,7 +229,10 @@ def check_mesh(service: InferenceService, reader: Reader) -> Obstacle | None:
             "callers of a headless Service connect directly to its pods",
             "set service.serviceClusterIPNone to false",
         )
-    if _get_waypoint_label(service, mesh_proxies.INGRESS_USES_WAYPOINT, reader) == "true":
+    if (
+        alias_policies.read_service_label(service, mesh_proxies.INGRESS_USES_WAYPOINT, reader)
+        == "true"
+    ):
         return Obstacle(
             "the waypoint would split the gateway's requests a second time",
             f"remove the label {mesh_proxies.INGRESS_USES_WAYPOINT}",
@@ -230,35 +246,132 @@ def check_mesh(service: InferenceService, reader: Reader) -> Obstacle | None:
 
 
 def _calls_with_tls(service: InferenceService) -> bool:
-    """OpenShift AI's authenticating proxy requires it, and a transformer can ask for it."""
-    containers = (service.spec.transformer.containers or ()) if service.spec.transformer else ()
-    words = (
-        word
-        for item in containers
-        for word in (*get_list(item, "command"), *get_list(item, "args"))
-    )
-    return is_openshift_auth_requested(service.raw) or bool(
-        _USE_SSL.search(" ".join(map(str, words)))
-    )
+    """Return whether the predictor is called over TLS, as OpenShift AI's proxy requires."""
+    uses_ssl = read_transformer_flag(service, "predictor_use_ssl").lower()
+    return is_openshift_auth_requested(service.raw) or uses_ssl.startswith(("t", "y", "on", "1"))
 
 
 def _select_provider(reader: Reader) -> str:
     return deployment_modes.select_provider("Standard", configuration.load_ingress(reader), reader)
 
 
-def _is_needed(service: InferenceService, reader: Reader) -> bool:
-    if is_requested(service):
-        return True
-    if get_setting(service) == "false" or not reader.is_enabled(Switch.SPLIT_IN_CLUSTER):
+def _decide(service: InferenceService, reader: Reader) -> Split:
+    is_declined = get_setting(service) == "false"
+    is_in_use = has_alias(service, reader) or is_named(service, reader)
+    is_needed = is_requested(service) or (
+        not is_declined
+        and reader.is_enabled(Switch.SPLIT_IN_CLUSTER)
+        and (service.knows_canaries or is_in_use or has_moved(service, reader))
+    )
+    if not (is_needed or (is_in_use and _check_writer(reader) is None)):
+        return NO_SPLIT
+    may_have_callers = is_in_use or is_requested(service) or has_moved(service, reader)
+    split = Split(
+        has_mesh_route=is_needed and _has_mesh_route(service, reader),
+        is_kept=may_have_callers
+        and not (_check_writer(reader) or _check_name(service, (), reader)),
+        is_declined=not is_needed,
+    )
+    found = find_gateway(service, reader)
+    if isinstance(found, Obstacle):
+        return replace(split, obstacle=found)
+    if obstacle := _check_policies(service, found, reader):
+        return replace(split, obstacle=replace(obstacle, closes_route=True))
+    return _apply_probe(service, replace(split, candidate=found, is_kept=True), found, reader)
+
+
+def _check_policies(
+    service: InferenceService, gateway: LocalGateway, reader: Reader
+) -> Obstacle | None:
+    """Return the policy or setting that keeps callers from the gateway."""
+    if _calls_with_tls(service):
+        reason = "the predictor is called over TLS, which the cluster-local gateway would not pass"
+        return Obstacle(reason, "use Knative mode")
+    if policy := alias_policies.find_blocking(service, gateway, reader):
+        return Obstacle(
+            f"{policy} stops calls through the cluster-local gateway",
+            f"let {policy} admit the calls to and from the pods of {gateway.service}",
+        )
+    if _has_consent(service, gateway, reader):
+        return None
+    hosts = [host.name for host in list_alias_hosts(service, reader)]
+    reason = alias_policies.find_bypassed(service, gateway, hosts, reader)
+    return Obstacle(reason, _GIVE_CONSENT) if reason else None
+
+
+def _has_consent(service: InferenceService, gateway: LocalGateway, reader: Reader) -> bool:
+    """Return whether the owner accepts the gateway as the predictor's client.
+
+    The built-in gateway never had another way to split, so "true" has always meant the alias.
+    """
+    is_built_in = find_traits(gateway.provider, reader).in_cluster_split == "gateway"
+    return get_setting(service) == CONSENT or (is_built_in and is_requested(service))
+
+
+def _apply_probe(
+    service: InferenceService, split: Split, gateway: LocalGateway, reader: Reader
+) -> Split:
+    """Return the split with the probe's verdict. Commands know only a failure that is recorded."""
+    if alias_policies.is_protected(service):  # the probe has no key
+        return replace(split, is_confirmed=True)
+    log = reader.snapshot.alias_probes
+    result = log.get_result(service.raw, gateway.host) if log else None
+    result = result or stored_alias.read_failure(service, reader)
+    current = stored_alias.read_gateway_host(service, reader)
+    was_ready = conditions.get_status(service.status, "IngressReady") == "True"
+    if result is None:
+        return replace(split, is_confirmed=log is None or (was_ready and current == gateway.host))
+    split, obstacle = replace(split, probe_result=result), None
+    if result.verdict == "Failed":
+        obstacle = Obstacle(result.text, f"let {gateway.service} pass the requests for the alias")
+    elif result.verdict == "Denied" and not _has_consent(service, gateway, reader):
+        obstacle = Obstacle(result.text, _GIVE_CONSENT)
+    elif result.verdict == "NotSent" and not (is_requested(service) or (was_ready and current)):
+        remedy = (
+            "if the cluster-local gateway works for the callers, annotate the service with "
+            f'{ANNOTATION}: "true"'
+        )
+        # What stops the controller may be a policy that the gateway would bypass.
+        obstacle = Obstacle(result.text, remedy, closes_route=True)
+    return replace(split, obstacle=obstacle, is_confirmed=obstacle is None)
+
+
+def _keeps_callers(service: InferenceService, split: Split, reader: Reader) -> bool:
+    """Return whether callers stay at an alias that leads to the predictor, which restarts no pod.
+
+    They move back if the route closes, because that also ends their connections to the gateway.
+    """
+    obstacle = split.obstacle
+    if obstacle is None or split.is_declined or obstacle.closes_route or obstacle.is_exposure:
         return False
-    return service.knows_canaries or has_alias(service, reader) or has_moved(service, reader)
+    is_answered = has_alias(service, reader) and not configuration.is_headless(reader)
+    return split.is_kept and is_answered and has_moved(service, reader)
 
 
-def _check_controller(service: InferenceService, reader: Reader) -> Obstacle | None:
+def _check_name(
+    service: InferenceService, route_kinds: tuple[Kind, ...], reader: Reader
+) -> Obstacle | None:
+    """Return the object of another owner that has the name of the alias or its route."""
+    for kind in (SERVICE, *route_kinds, KIND):
+        ref = Ref(*kind, service.namespace, get_route_name(service))
+        stored = reader.get(ref)
+        if stored is not None and (kind == KIND or not stored_alias.is_own(stored, service)):
+            return Obstacle(f"{ref} has the name of the alias", f"rename or delete {ref}")
+    return None
+
+
+def _check_writer(reader: Reader) -> Obstacle | None:
+    """Return why no controller writes an alias."""
     if not reader.settings.controller.routes.splits_in_cluster_calls:
         return Obstacle("the cluster runs KServe alone", "install ingressctl beside KServe")
     if not reader.is_enabled(Switch.PRUNE_STALE_ROUTES):  # the route would outlive its purpose
         return Obstacle("KServe compatibility is on", "use --compat better")
+    return None
+
+
+def _check_controller(service: InferenceService, reader: Reader) -> Obstacle | None:
+    if obstacle := _check_writer(reader):
+        return obstacle
     if configuration.load_ingress(reader).disableIngressCreation:
         return Obstacle("route creation is disabled", "unset ingress.disableIngressCreation")
     if control_annotations.is_external(service.raw) and not is_requested(service):
@@ -272,15 +385,10 @@ def _check_controller(service: InferenceService, reader: Reader) -> Obstacle | N
 
 def _has_mesh_route(service: InferenceService, reader: Reader) -> bool:
     """The route does no harm without a proxy, so an owner may ask for it where none is known."""
-    if not (service.knows_canaries or is_requested(service)) or check_mesh(service, reader):
+    if not (service.knows_canaries or is_requested(service)):
+        return False
+    if _check_controller(service, reader) or check_mesh(service, reader):
         return False
     if applies_mesh_routes(service, {}, {}, reader) or has_proxy(service, "transformer", reader):
         return True
     return is_requested(service) and not mesh_proxies.get_namespace(service.namespace, reader)
-
-
-def _get_waypoint_label(service: InferenceService, key: str, reader: Reader) -> str:
-    """The predictor's Service has the labels of the spec, which override the namespace's."""
-    namespace = mesh_proxies.get_namespace(service.namespace, reader)
-    labels = {**labels_of(namespace), **service.labels, **(service.spec.predictor.labels or {})}
-    return labels.get(key, "")

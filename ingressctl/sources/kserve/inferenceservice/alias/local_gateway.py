@@ -11,15 +11,22 @@ from collections.abc import Iterator
 from functools import partial
 
 from ingressctl.api import dns
-from ingressctl.api.formats.mappings import get_list, get_mapping, list_items
+from ingressctl.api.formats.mappings import get_list, get_mapping, get_text, list_items
+from ingressctl.api.kinds import ENVOY_GATEWAY_GROUP
 from ingressctl.api.kserve import configmaps
-from ingressctl.api.refs import Raw, Ref, ref_of
+from ingressctl.api.records import replace
+from ingressctl.api.refs import Raw, Ref, kind_of, ref_of
 from ingressctl.core import namespace_selectors, naming, presence
 from ingressctl.core.installed import find_traits, suggest_providers
 from ingressctl.core.kinds import CONFIG_MAP, GATEWAY, ISTIO_GATEWAY, SERVICE
 from ingressctl.core.provider import get_traits
 from ingressctl.core.route_format import parse_service
-from ingressctl.core.routing import gateway_services, knative_gateways
+from ingressctl.core.routing import (
+    envoy_proxies,
+    gateway_services,
+    knative_gateways,
+    mesh_proxies,
+)
 from ingressctl.core.routing.service_protocols import list_ports
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.values import Value
@@ -27,6 +34,8 @@ from ingressctl.sources.kserve.common import configuration, deployment_modes
 
 PORT = 80
 _ISTIO = "istio"
+_MERGED_LABEL = f"{ENVOY_GATEWAY_GROUP}/owning-gatewayclass"
+_PRODUCT_LABELS = {f"app.kubernetes.io/{key}" for key in ("component", "managed-by", "part-of")}
 _DEFAULTS = configmaps.KSERVE_DEFAULTS["ingress"]
 _CONFIGURE = (
     "set ingress.localGateway and ingress.localGatewayService to a gateway that has only a "
@@ -56,6 +65,8 @@ class Obstacle(Value, frozen=True):
     remedy: str
     is_exposure: bool = False
     """Whether a route at the gateway would be public, so that a stored one must not stay."""
+    closes_route: bool = False
+    """Whether a route at the gateway may bypass a policy, so that callers must leave it."""
 
 
 def find(namespace: str, reader: Reader, mode: str = "Standard") -> LocalGateway | Obstacle:
@@ -69,6 +80,16 @@ def get_target_port(service: Raw) -> object:
     return next((port.get("targetPort") or PORT for port in ports), None)
 
 
+def is_outside_istio(gateway: LocalGateway, reader: Reader) -> bool:
+    """Return whether the gateway's pods are known to be neither Istio's nor in its mesh."""
+    selector = get_mapping(reader.get(gateway.service), "spec", "selector")
+    is_other = find_traits(gateway.provider, reader).in_cluster_split == "gateway" or any(
+        key.startswith(ENVOY_GATEWAY_GROUP) for key in selector
+    )
+    namespace = mesh_proxies.get_namespace(gateway.service.namespace, reader)
+    return is_other and mesh_proxies.get_istio_mode(namespace, {}, {}) == "outside"
+
+
 def _find(namespace: str, mode: str, reader: Reader) -> LocalGateway | Obstacle:
     ingress = configuration.load_ingress(reader)
     provider = deployment_modes.select_provider(mode, ingress, reader)
@@ -76,19 +97,20 @@ def _find(namespace: str, mode: str, reader: Reader) -> LocalGateway | Obstacle:
     if not traits.in_cluster_split:
         remedy = suggest_providers(lambda other: bool(get_traits(other).in_cluster_split))
         return Obstacle(f"provider {provider} cannot route in-cluster traffic", remedy)
-    configured = LocalGateway(ingress.localGateway, ingress.localGatewayService, provider)
+    host = gateway_services.qualify(ingress.localGatewayService, reader)
+    configured = LocalGateway(ingress.localGateway, host, provider)
     if traits.in_cluster_split == "gateway":
         return _check_built_in(configured, reader) or configured
     found = _resolve(configured, namespace, reader)
     if isinstance(found, Obstacle):
-        others = (_resolve(item, namespace, reader) for item in _list_knatives(provider, reader))
+        others = (_resolve(item, namespace, reader) for item in _list_others(provider, reader))
         return next((other for other in others if isinstance(other, LocalGateway)), found)
     return found
 
 
-def _list_knatives(provider: str, reader: Reader) -> Iterator[LocalGateway]:
-    """Yield the local gateways of Knative's network layer whose Service exists."""
-    for name, host in knative_gateways.find(reader).local:
+def _list_others(provider: str, reader: Reader) -> Iterator[LocalGateway]:
+    """Yield the gateways that the chart has marked, and then Knative's, if their Service exists."""
+    for name, host in (*gateway_services.list_marked(reader), *knative_gateways.find(reader).local):
         if host and reader.exists(parse_service(host, "")):
             yield LocalGateway(name, host, provider)
 
@@ -119,7 +141,9 @@ def _resolve(gateway: LocalGateway, namespace: str, reader: Reader) -> LocalGate
     ref = own if reader.exists(own) or _ISTIO not in reader.providers else of_istio
     if (obj := reader.get(ref)) is None:
         is_istios_name = own != of_istio and gateway.name == _DEFAULTS["localGateway"]
-        if is_istios_name or presence.is_missing(own, reader):
+        if is_istios_name and _may_run_knatives(of_istio, reader):
+            gateway = replace(gateway, provider=_ISTIO)
+        elif is_istios_name or presence.is_missing(own, reader):
             return _describe_missing(own, reader)
         return _check_exposure(gateway, own, reader) or _check_service(gateway, reader) or gateway
     if ref != own:
@@ -131,6 +155,14 @@ def _resolve(gateway: LocalGateway, namespace: str, reader: Reader) -> LocalGate
         or _check_listeners(gateway, obj, namespace, reader)
         or gateway
     )
+
+
+def _may_run_knatives(ref: Ref, reader: Reader) -> bool:
+    """Return whether files with KServe's configuration leave it open if that gateway exists."""
+    settings = reader.settings
+    has_config = reader.exists(Ref(*CONFIG_MAP, settings.config_namespace, configuration.NAME))
+    is_usual = has_config and bool(settings.beside_kserve) and _ISTIO in reader.providers
+    return is_usual and not presence.is_missing(ref, reader)
 
 
 def _describe_missing(ref: Ref, reader: Reader) -> Obstacle:
@@ -148,8 +180,40 @@ def _describe_exposure(cause: str) -> Obstacle:
 def _check_exposure(gateway: LocalGateway, ref: Ref, reader: Reader) -> Obstacle | None:
     ingress = configuration.load_ingress(reader)
     public = (ingress.kserveIngressGateway,) if ref.group_kind == GATEWAY else ingress.gateways
-    is_shared = gateway.name in (*public, *(ingress.ingressGateways or ()))
-    return _describe_exposure(f"{ref} also serves public hosts") if is_shared else None
+    own = reader.get(ref)
+    for name in (*public, *(ingress.ingressGateways or ())):
+        if name == gateway.name:
+            return _describe_exposure(f"{ref} also serves public hosts")
+        home, _, short = name.rpartition("/")
+        other = reader.get(ref._replace(namespace=home, name=short)) if own else None
+        if own and other and _share_listener(gateway, own, other, reader):
+            return _describe_exposure(f"{ref} shares its proxies and port with {ref_of(other)}")
+    return None
+
+
+def _share_listener(gateway: LocalGateway, own: Raw, other: Raw, reader: Reader) -> bool:
+    """Return whether one listener of one proxy serves both Gateways, so that no host is private."""
+    if _list_port_numbers(own).isdisjoint(_list_port_numbers(other)):
+        return False
+    if kind_of(own) == ISTIO_GATEWAY:
+        return _share_pods(own, other)
+    if not _list_addresses(own).isdisjoint(_list_addresses(other)):
+        return True
+    exposure = envoy_proxies.read_exposure(own, reader)
+    selector = get_mapping(reader.get(gateway.service), "spec", "selector")
+    is_merged = _MERGED_LABEL in selector or (exposure is not None and exposure.is_merged)
+    classes = {get_text(obj, "spec", "gatewayClassName") for obj in (own, other)}
+    return is_merged and len(classes) == 1
+
+
+def _list_port_numbers(obj: Raw) -> set[str]:
+    spec = get_mapping(obj, "spec")
+    servers = (get_mapping(item, "port").get("number") for item in list_items(spec, "servers"))
+    return set(map(str, (*servers, *(item.get("port") for item in list_items(spec, "listeners")))))
+
+
+def _list_addresses(obj: Raw) -> set[str]:
+    return {str(item.get("value")) for item in list_items(get_mapping(obj, "status"), "addresses")}
 
 
 def _check_own_service(gateway: LocalGateway, ref: Ref, reader: Reader) -> Obstacle | None:
@@ -188,10 +252,14 @@ def _check_service(gateway: LocalGateway, reader: Reader) -> Obstacle | None:
 
 
 def _share_pods(first: Raw, second: Raw) -> bool:
-    """Compare the selectors of two Services, or of a Service and an Istio Gateway."""
+    """Return whether the selectors of two Services or Istio Gateways may match the same pods.
+
+    The labels that all pods of a product have show that only if one selector has no others.
+    """
     own, other = (get_mapping(obj, "spec", "selector") for obj in (first, second))
     common = own.keys() & other.keys()
-    return bool(common) and all(own[key] == other[key] for key in common)
+    is_telling = common in (own.keys(), other.keys()) or not common <= _PRODUCT_LABELS
+    return bool(common) and is_telling and all(own[key] == other[key] for key in common)
 
 
 def _check_listeners(

@@ -5,77 +5,110 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ingressctl.api.kserve import rollouts
+from ingressctl.api.kserve.inferenceservices import CLUSTER_LOCAL, KNATIVE_VISIBILITY
 from ingressctl.api.records import replace
-from ingressctl.core.model import ANY, MESH, ROUTED, GatewayRef, Host, HostGroup, Match, Route, Rule
+from ingressctl.api.refs import Ref, ref_of
+from ingressctl.core import naming
+from ingressctl.core.installed import find_traits
+from ingressctl.core.model import (
+    ANY,
+    MESH,
+    ROUTED,
+    GatewayRef,
+    HeaderMatch,
+    Host,
+    HostGroup,
+    Match,
+    Route,
+    Rule,
+)
 from ingressctl.core.provider import Readiness
+from ingressctl.core.results.alias_probes import PROBE_HEADER, AliasProbe
+from ingressctl.core.routing import alias_service
 from ingressctl.core.values import Value
 from ingressctl.sources.kserve.common import domain_templates
 from ingressctl.sources.kserve.inferenceservice import readiness, service_ports
-from ingressctl.sources.kserve.inferenceservice.alias import in_cluster
-from ingressctl.sources.kserve.inferenceservice.alias.local_gateway import LocalGateway, Obstacle
+from ingressctl.sources.kserve.inferenceservice.alias import (
+    in_cluster,
+    stored_alias,
+)
+from ingressctl.sources.kserve.inferenceservice.alias.in_cluster import Split
 from ingressctl.sources.kserve.inferenceservice.reconcile_state import RoutingContext
-from ingressctl.sources.kserve.inferenceservice.routes import canary_weights, standard_routes
+from ingressctl.sources.kserve.inferenceservice.routes import (
+    alias_readiness,
+    canary_weights,
+    standard_routes,
+)
 from ingressctl.sources.kserve.inferenceservice.tags import header_rules
 
 _GRPC_SUFFIX = "grpc"
 
 
 class InClusterRoutes(Value, frozen=True):
-    """The desired routes, or the names of the stored objects that stay instead."""
+    """The desired routes, and the stored objects that stay or must close instead."""
 
     routes: tuple[Route, ...] = ()
     kept_names: frozenset[str] = frozenset()
+    closing: frozenset[Ref] = frozenset()
+    """The objects through which the gateway would bypass a policy, or publish the predictor."""
     verdict: Readiness = Readiness.accepted()
     """Whether the alias answers, if callers depend on it."""
     alias_provider: str = ""
-
-
-_NONE = InClusterRoutes()
+    probe: AliasProbe | None = None
 
 
 def select(context: RoutingContext) -> InClusterRoutes:
     """Return the routes of the alias and of the mesh, if the service has them."""
     service, reader = context.service, context.reader
-    name, wait = in_cluster.get_route_name(service), context.draft.alias_wait
+    name, wait = stored_alias.get_name(service), context.draft.alias_wait
     kept = frozenset((name,) if wait.keeps_former_route else ())
     if reader.additional_provider:  # the primary pass builds them, perhaps of this provider's kind
-        return InClusterRoutes(
-            kept_names=frozenset((name,)) if context.draft.is_alias_used else kept
-        )
+        return InClusterRoutes(kept_names=kept)
     split = in_cluster.select(service, reader)
-    gateway = split.gateway or _find_former_gateway(context)
-    if gateway is None and not split.has_mesh_route:
-        return _NONE
-    mesh = in_cluster.get_mesh_route_name(service, has_alias=gateway is not None)
-    if _should_wait_for_predictor(context):
-        return InClusterRoutes(kept_names=frozenset((name, mesh, f"{mesh}-{_GRPC_SUFFIX}")))
-    meshed = (_build_mesh_route(context, mesh),) if split.has_mesh_route else ()
-    if not isinstance(gateway, LocalGateway):
-        return InClusterRoutes(meshed, kept_names=frozenset((name,) if gateway else ()))
-    route = _build_alias_route(context, gateway)
-    is_called = split.gateway is not None and not context.draft.alias_wait.holds_callers
-    verdict = _judge(route, gateway, context) if is_called else Readiness.accepted()
-    return InClusterRoutes((route, *meshed), kept, verdict, gateway.provider)
-
-
-def _find_former_gateway(context: RoutingContext) -> LocalGateway | Obstacle | None:
-    """Return the gateway of an alias that is no longer given to callers, but may have some.
-
-    An obstacle means that the gateway is unusable, so the stored route stays as it is.
-    """
-    service, reader = context.service, context.reader
-    is_used = context.draft.is_alias_used
-    if not (is_used or in_cluster.get_setting(service) == "false"):
-        return None
-    found, is_stored = (
-        in_cluster.find_gateway(service, reader),
-        in_cluster.has_alias(service, reader),
+    mesh = in_cluster.get_mesh_route_name(service, has_alias=split.is_kept)
+    is_waiting = _should_wait_for_predictor(context)
+    routes = [_build_mesh_route(context, mesh)] if split.has_mesh_route and not is_waiting else []
+    if split.has_mesh_route and is_waiting:
+        kept |= {mesh, f"{mesh}-{_GRPC_SUFFIX}"}
+    gateway = split.routed_gateway
+    provider = gateway.provider if gateway else _select_writer(context)
+    if not (split.is_kept and provider):
+        return InClusterRoutes(tuple(routes), kept)
+    if is_waiting and (split.alias_gateway or in_cluster.has_alias(service, reader)):
+        return InClusterRoutes(kept_names=kept | {name})
+    route = _build_alias_route(context, split)
+    return InClusterRoutes(
+        (route, *routes),
+        kept,
+        _list_closing(context, split),
+        alias_readiness.judge(route, split, context),
+        provider,
+        alias_readiness.build_probe(split, context),
     )
-    if isinstance(found, Obstacle):
-        return found if is_used and is_stored and not found.is_exposure else None
-    if in_cluster.check_policies(service, found, reader):
-        return found if is_used and is_stored else None
-    return found if is_used or is_stored else None
+
+
+def label_private(route: Route) -> Route:
+    """Return an in-cluster route with the label by which policies for public routes skip it."""
+    labels = {**dict(route.labels), KNATIVE_VISIBILITY: CLUSTER_LOCAL}
+    return replace(route, labels=tuple(sorted(labels.items())))
+
+
+def _select_writer(context: RoutingContext) -> str:
+    """Return a provider that writes the Service of an alias without a route, or ""."""
+    names = (context.provider, *sorted(context.reader.providers))
+    return next((name for name in names if find_traits(name, context.reader).in_cluster_split), "")
+
+
+def _list_closing(context: RoutingContext, split: Split) -> frozenset[Ref]:
+    """Return the objects to change now: first the alias, and then the route that it has left."""
+    service, reader, obstacle = context.service, context.reader, split.obstacle
+    if obstacle is None or not (obstacle.closes_route or obstacle.is_exposure):
+        return frozenset()
+    is_open = stored_alias.read_gateway_host(service, reader)
+    refs = [stored_alias.get_ref(service)] if is_open else []
+    if not context.draft.alias_wait.keeps_former_route:
+        refs += map(ref_of, stored_alias.list_routes(service, reader))
+    return frozenset(refs)
 
 
 def _should_wait_for_predictor(context: RoutingContext) -> bool:
@@ -90,7 +123,7 @@ def _should_wait_for_predictor(context: RoutingContext) -> bool:
 def _build_mesh_route(context: RoutingContext, name: str) -> Route:
     meshed = replace(context, is_for_mesh=True)
     route = standard_routes.build_route(context, name, tuple(_build_mesh_groups(meshed)))
-    return replace(route, regex_paths=False)
+    return label_private(replace(route, regex_paths=False))
 
 
 def _build_mesh_groups(context: RoutingContext) -> Iterator[HostGroup]:
@@ -116,16 +149,37 @@ def _exempt_routed(rule: Rule, context: RoutingContext) -> tuple[Rule, ...]:
     return (replace(rule, name="routed", matches=matches, timeout="", start_timeout=""),)
 
 
-def _build_alias_route(context: RoutingContext, gateway: LocalGateway) -> Route:
-    name = in_cluster.get_route_name(context.service)
-    context = replace(context, provider=gateway.provider, forwarding=None)
-    hosts = in_cluster.list_alias_hosts(context.service, context.reader)
-    rules = _split_rules(standard_routes.build_protocol_rules(context, "predictor"), context)
-    wait = context.draft.alias_wait
-    names = (gateway.name, *wait.former_gateways)
-    entries = tuple(GatewayRef("gateway", item, reach="local") for item in names)
-    route = standard_routes.build_route(context, name, (HostGroup(hosts, entries, rules),))
-    return replace(route, alias=wait.former_host or gateway.host)
+def _build_alias_route(context: RoutingContext, split: Split) -> Route:
+    """Return the alias with its route at the gateway, or else with a route that has no hosts."""
+    service, reader, wait = context.service, context.reader, context.draft.alias_wait
+    name, gateway = stored_alias.get_name(service), split.routed_gateway
+    route = Route(service.ref._replace(name=name), service.owner, ())
+    if gateway:
+        context = replace(context, provider=gateway.provider, forwarding=None)
+        names = (gateway.name, *wait.former_gateways)
+        entries = tuple(GatewayRef("gateway", item, reach="local") for item in names)
+        hosts = in_cluster.list_alias_hosts(service, reader)
+        group = HostGroup(hosts, entries, _build_alias_rules(context))
+        route = label_private(standard_routes.build_route(context, name, (group,)))
+    if split.obstacle and split.probe_result:
+        failure = alias_service.PROBE_FAILURE, stored_alias.format_failure(split.probe_result)
+        route = replace(route, annotations=(*route.annotations, failure))
+    target = split.alias_gateway.host if split.alias_gateway else ""
+    if wait.holds_target:
+        target = stored_alias.read_gateway_host(service, reader)
+    predictor = context.get_backend_name("predictor")
+    direct = naming.internal_host(predictor, service.namespace, reader.settings.cluster_domain)
+    return replace(route, alias=target or direct)
+
+
+def _build_alias_rules(context: RoutingContext) -> tuple[Rule, ...]:
+    """Return the weighted rules. Probes skip the canary of a plan, whose gates would count them."""
+    rules = standard_routes.build_protocol_rules(context, "predictor")
+    weighted = _split_rules(rules, context)
+    if not rollouts.has_plan_or_state(context.service.raw):
+        return weighted
+    matches = (Match(headers=(HeaderMatch(PROBE_HEADER, "exact", "true"),)),)
+    return (replace(rules[-1], name="probe", matches=matches), *weighted)
 
 
 def _split_rules(rules: tuple[Rule, ...], context: RoutingContext) -> tuple[Rule, ...]:
@@ -135,13 +189,3 @@ def _split_rules(rules: tuple[Rule, ...], context: RoutingContext) -> tuple[Rule
         # Its HTTP client keeps cookies, so each of its pods would stick to one variant.
         context = replace(context, variants=replace(context.variants, cookie=""))
     return header_rules.admit_other_steps(canary_weights.apply_weights(rules, context), context)
-
-
-def _judge(route: Route, gateway: LocalGateway, context: RoutingContext) -> Readiness:
-    verdict = context.reader.providers[gateway.provider].readiness(route, reads=context.reader)
-    if verdict.ready:
-        return verdict
-    message = (
-        f"the cluster-local gateway has not accepted route {route.ref.name}: {verdict.message}"
-    )
-    return replace(verdict, message=message, requeue_after=verdict.requeue_after or 1.0)

@@ -26,7 +26,11 @@ from ingressctl.sources.kserve.inferenceservice import component_hosts, readines
 from ingressctl.sources.kserve.inferenceservice.alias import in_cluster
 from ingressctl.sources.kserve.inferenceservice.alias.local_gateway import Obstacle
 from ingressctl.sources.kserve.inferenceservice.reconcile_state import RoutingContext
-from ingressctl.sources.kserve.inferenceservice.routes import knative_routes, variant_rules
+from ingressctl.sources.kserve.inferenceservice.routes import (
+    in_cluster_routes,
+    knative_routes,
+    variant_rules,
+)
 from ingressctl.sources.kserve.inferenceservice.tags import knative_rules
 
 
@@ -71,7 +75,7 @@ def select_route(context: RoutingContext) -> Selection:
             return selection
         names = selection.keep.names | {in_cluster.get_route_name(service)}
         return replace(selection, keep=replace(selection.keep, names=names))
-    alias = knative_routes.build_predictor_alias(context, gateway)
+    alias = in_cluster_routes.label_private(knative_routes.build_predictor_alias(context, gateway))
     return replace(selection, routes=(*selection.routes, alias), alias_provider=gateway.provider)
 
 

@@ -12,6 +12,7 @@ from ingressctl.api.switches import Switch
 from ingressctl.core import naming
 from ingressctl.core.model import HostGroup, Route
 from ingressctl.core.provider import Readiness
+from ingressctl.core.results.alias_probes import AliasProbe
 from ingressctl.core.results.gateway_waits import GatewayWait
 from ingressctl.core.results.outcome import KEEP_ALL, Finding, PrunePolicy
 from ingressctl.core.values import Value
@@ -39,6 +40,7 @@ class Selection(Value, frozen=True):
     in_cluster_verdict: Readiness = Readiness.accepted()
     """Whether the route for callers in the cluster serves, if there is one."""
     alias_provider: str = ""
+    alias_probe: AliasProbe | None = None
     is_exposed: bool = True
     has_top_level_route: bool = False
     """Whether the service's own host and path are routed, although the verdict may be open."""
@@ -55,9 +57,12 @@ def select_routes(context: RoutingContext) -> Selection | naming.InvalidNameErro
     return replace(
         public,
         routes=(*public.routes, *internal.routes),
-        keep=replace(public.keep, names=public.keep.names | internal.kept_names),
+        keep=replace(
+            public.keep, names=public.keep.names | internal.kept_names, excluded=internal.closing
+        ),
         in_cluster_verdict=internal.verdict,
         alias_provider=internal.alias_provider,
+        alias_probe=internal.probe,
     )
 
 

@@ -30,6 +30,7 @@ def report(
         selection.keep,
         selection.findings,
         alias_provider=selection.alias_provider,
+        alias_probe=selection.alias_probe,
     )
     if not selection.verdict.ready:
         if selection.has_top_level_route and (url := _build_path_url(context)):

@@ -75,7 +75,7 @@ def is_split(service: InferenceService, called: Identity, caller: Call, reader: 
     """Return whether a call of one of the predictor's Services passes a weighted route."""
     split = in_cluster.select(service, reader)
     if called.role == "alias":
-        return split.gateway is not None
+        return bool(split.alias_gateway) and not in_cluster.is_awaiting_probe(service, reader)
     return called.role == "component" and split_bypass.is_meshed(service, split, caller, reader)
 
 

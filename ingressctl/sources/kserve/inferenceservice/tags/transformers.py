@@ -22,7 +22,7 @@ from ingressctl.core import callers
 from ingressctl.core.kinds import DEPLOYMENT, KNATIVE_REVISION, KNATIVE_SERVICE, POD
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.status import workload_progress
-from ingressctl.sources.kserve.inferenceservice.alias import in_cluster, local_gateway
+from ingressctl.sources.kserve.inferenceservice.alias import in_cluster
 from ingressctl.sources.kserve.inferenceservice.alias.local_gateway import LocalGateway, Obstacle
 from ingressctl.sources.kserve.inferenceservice.workloads import caller_edits, split_bypass
 
@@ -85,7 +85,7 @@ def find_knative_gateway(
     """
     is_called = _calls_alias(service.raw, service, reader)
     if is_called or in_cluster.has_alias(service, reader):
-        return _find_gateway(service, "Knative", reader)
+        return in_cluster.find_gateway(service, reader, "Knative")
     return None
 
 
@@ -116,15 +116,6 @@ def _calls_alias(obj: Raw, service: InferenceService, reader: Reader) -> bool:
     return call is not None and any(call.host == host.name for host in hosts)
 
 
-def _find_gateway(service: InferenceService, mode: str, reader: Reader) -> LocalGateway | Obstacle:
-    if mode == "Standard":
-        return in_cluster.find_gateway(service, reader)
-    ref = in_cluster.get_alias_ref(service)
-    if reader.exists(ref) and not in_cluster.has_alias(service, reader):
-        return Obstacle(f"{ref} has the name of the alias", f"rename or delete {ref}")
-    return local_gateway.find(service.namespace, reader, mode)
-
-
 def _check_calls(service: InferenceService, mode: str, reader: Reader) -> str:
     """Return the fix if no route reads the tag header of the transformer's calls, or else ""."""
     transformer = calls.list_calls(service.raw)[0]
@@ -133,7 +124,7 @@ def _check_calls(service: InferenceService, mode: str, reader: Reader) -> str:
             return remedy
         if transformer in callers.list_callers(service, service.object_name("predictor"), reader):
             return ""
-    gateway = _find_gateway(service, mode, reader)
+    gateway = in_cluster.find_gateway(service, reader, mode)
     if isinstance(gateway, Obstacle):
         return f"{gateway.remedy}, because {gateway.reason}"
     if _calls_alias(service.raw, service, reader):

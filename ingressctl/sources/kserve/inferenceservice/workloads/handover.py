@@ -55,9 +55,7 @@ def find_former_predictor(scope: ServiceScope, result: ComponentsResult, now: da
 
 def reconcile(scope: ServiceScope, result: ComponentsResult, now: datetime) -> None:
     """Record which stale workloads and hosts still serve. Call after building all components."""
-    if scope.is_standard:
-        scope.draft.is_alias_used = used_backends.is_alias_used(scope, now)
-    elif is_graceful(scope):
+    if not scope.is_standard and is_graceful(scope):
         result.children = [
             used_backends.keep_called_tags(scope, child, now) for child in result.children
         ]

@@ -92,7 +92,7 @@ def find_total_bypass(service: InferenceService, reader: Reader) -> Bypass | Non
     if _lacks_weights(provider, reader):
         return Bypass("all callers", f"provider {provider} has no weights; {_suggest_providers()}")
     bypasses = list(find_bypasses(service, reader))
-    if any(callers.list_callers(service, in_cluster.get_route_name(service), reader)):
+    if in_cluster.select(service, reader).alias_gateway and in_cluster.is_named(service, reader):
         return None
     for bypass in bypasses:
         if bypass.caller in (TRANSFORMER, _ALL_CALLERS):
@@ -112,14 +112,18 @@ def find_bypasses(service: InferenceService, reader: Reader) -> Iterator[Bypass]
     if is_private and not is_address_split(service, reader):
         yield Bypass(_ALL_CALLERS, describe_remedy(service, reader))
         return
+    alias = in_cluster.get_route_name(service)
     known = list(_list_callers(service, reader))
+    if not split.alias_gateway:  # the alias leads to the predictor's Service
+        known += (
+            call
+            for call in callers.list_callers(service, alias, reader)
+            if call.kind != "explainer"
+        )
     for caller in known:
         if bypass := _check_caller(caller, service, split, reader):
             yield bypass
-    alias = in_cluster.get_route_name(service)
-    is_announced = in_cluster.is_requested(service) or any(
-        callers.list_callers(service, alias, reader)
-    )
+    is_announced = in_cluster.is_requested(service) or in_cluster.is_named(service, reader)
     if _has_only_kserves_address(service, reader) and not (known or is_announced):
         url = f"http://{domain_templates.format_internal_host(service, alias, reader)}"
         yield Bypass(
@@ -172,12 +176,15 @@ def is_address_split(service: InferenceService, reader: Reader) -> bool:
 
 
 def is_moving(service: InferenceService, reader: Reader) -> bool:
-    """Return whether callers that the controller moves to the alias have yet to arrive."""
+    """Return whether the calls that the controller moves to the gateway have yet to arrive."""
+    if in_cluster.is_awaiting_probe(service, reader):
+        return True
     if not (reader.snapshot.is_live and "workloads" in reader.settings.write):
         return False
     has_transformer = service.spec.transformer is not None
     component = "transformer" if has_transformer else ""
-    if not in_cluster.resolve_service_name(service, component, "", reader):
+    is_given = in_cluster.resolve_service_name(service, component, "", reader)
+    if not (is_given and in_cluster.select(service, reader).gateway):
         return False
     known = [caller for caller in _list_callers(service, reader) if not caller.host]
     name = service.object_name("transformer") if has_transformer else ""
@@ -309,7 +316,7 @@ def _is_mesh_route_refused(service: InferenceService, split: Split, reader: Read
     name = service.object_name("predictor")
     host = Host(domain_templates.format_internal_host(service, name, reader), reach="local")
     entry = replace(MESH, port=service_ports.COMMON_PORT)
-    own = in_cluster.get_mesh_route_name(service, has_alias=split.gateway is not None)
+    own = in_cluster.get_mesh_route_name(service, has_alias=split.is_kept)
     provider = in_cluster.find_provider(reader)
     if provider is None or not reader.exists(Ref(*provider.kinds[0], service.namespace, own)):
         return False

@@ -1,4 +1,4 @@
-"""Keep a stale backend, tag or alias while a caller may still send requests to it.
+"""Keep a stale backend or tag while a caller may still send requests to it.
 
 The callers of an InferenceService are its transformer and explainer, the routers of graphs, and the
 KIngresses of DomainMappings. A caller uses the Services that its stored objects name. While an
@@ -31,7 +31,6 @@ from ingressctl.core.results.outcome import Child
 from ingressctl.core.routing import removed_tags
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.status import conditions, stored_routes, workload_progress
-from ingressctl.sources.kserve.inferenceservice.alias import in_cluster
 from ingressctl.sources.kserve.inferenceservice.podspec import pods
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
 from ingressctl.sources.kserve.inferenceservice.workload import COMPONENT_LABEL
@@ -87,18 +86,6 @@ def keep_called_tags(scope: ServiceScope, child: Child, now: datetime) -> Child:
     used = _select_used(scope, dict.fromkeys(removed, address), now)
     targets = (target for name, target in removed.items() if name in used)
     return replace(child, body=removed_tags.keep(child.body, targets))
-
-
-def is_alias_used(scope: ServiceScope, now: datetime) -> bool:
-    """Return whether a caller needs the alias, although the controller gives it to none."""
-    service, reader = scope.service, scope.reader
-    if in_cluster.select(service, reader).gateway:
-        return False
-    alias = in_cluster.get_alias_ref(service)
-    if any(callers.list_callers(service, alias.name, reader)):
-        return True
-    stale = {alias.name: _StaleService("predictor", is_default=True)}
-    return reader.exists(alias) and bool(_select_used(scope, stale, now))
 
 
 def has_timed_out(scope: ServiceScope, now: datetime) -> bool:

@@ -26,6 +26,11 @@ ROUTE = Ref("gateway.networking.k8s.io", "HTTPRoute", "team-a", "iris-incluster"
 MESH_ROUTE = ROUTE._replace(name="iris-incluster-mesh")
 TRANSFORMER = Ref("apps", "Deployment", "team-a", "iris-transformer")
 DIRECT = "http://iris-predictor.team-a"
+FALLBACK = {
+    "type": "ExternalName",
+    "externalName": "iris-predictor.team-a.svc.cluster.local",
+    "sessionAffinity": "None",
+}
 SIDECARS, AMBIENT = {"istio-injection": "enabled"}, {"istio.io/dataplane-mode": "ambient"}
 WAYPOINT = AMBIENT | {"istio.io/use-waypoint": "waypoint"}
 
@@ -320,7 +325,8 @@ def test_the_gateway_must_be_private_and_take_the_route(provider, objects, probl
 def test_the_route_leaves_a_gateway_that_becomes_public_even_if_it_has_callers():
     cluster = InCluster("istio", transformer=transformer("--predictor_host=iris-incluster.team-a"))
     cluster.add(gateway_service(type="LoadBalancer"))
-    assert not any(ref.name == ALIAS.name for ref in cluster.specs)
+    assert [ref for ref in cluster.specs if ref.name == ALIAS.name] == [ALIAS]
+    assert cluster.shares("http://iris-incluster.team-a") == {STABLE: 1}
 
 
 def test_a_transformer_gets_no_sticky_cookie():
@@ -448,9 +454,10 @@ def test_unavailable_split_is_reported(provider, obj):
     cluster.label_namespace({})
     cluster.add(obj)
     before = cluster.specs, cluster.status["address"]
+    fallback = {} if ref_of(obj) == ALIAS else {ALIAS: FALLBACK}
     cluster.annotate("true")
     assert {"IC3230", "IC3231"} <= set(cluster.findings)
-    assert (cluster.specs, cluster.status["address"]) == before
+    assert (cluster.specs, cluster.status["address"]) == (before[0] | fallback, before[1])
     assert cluster.snapshot.get(ref_of(obj)) == obj
 
 
@@ -473,16 +480,14 @@ def test_false_restores_the_address_but_keeps_the_alias():
     assert ALIAS not in InCluster("envoy", split="false").specs
 
 
-def test_alias_outlives_old_transformer_pods():
-    cluster = InCluster("envoy", transformer=transformer())
-    status = {"observedGeneration": 99, "replicas": 2, "updatedReplicas": 1}
-    status["conditions"] = [{"type": "Available", "status": "True"}]
-    cluster.patch({"status": status}, TRANSFORMER)
+@every_provider
+def test_a_later_policy_leads_the_alias_to_the_predictor(provider):
+    cluster = InCluster(provider, transformer=transformer())
     cluster.add(network_policy(ingress=OWN_PODS))
     assert predictor_url(cluster) == DIRECT
-    assert cluster.specs[ALIAS]["externalName"] == GATEWAY
-    cluster.patch({"status": {"replicas": 1}}, TRANSFORMER)
-    assert ALIAS not in cluster.specs
+    assert cluster.specs[ALIAS] == FALLBACK
+    assert [ref for ref in cluster.specs if ref.name == ALIAS.name] == [ALIAS]
+    assert "incluster" not in str([route.groups for route in cluster.xds])
 
 
 @pytest.mark.parametrize(

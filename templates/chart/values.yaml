@@ -127,7 +127,7 @@ gatewayResource:
   namespace: ""
   # -- The GatewayClass. Required for gateway_api.
   className: ""
-  # -- The namespace of Envoy Gateway's proxy pods, in which Knative mode needs two Services.
+  # -- The namespace of Envoy Gateway's proxy pods, in which the chart creates Services.
   proxyNamespace: envoy-gateway-system
   # -- Labels of Istio's ingress gateway pods. Empty means `istio: ingressgateway`.
   selector: {}
@@ -138,6 +138,16 @@ gatewayResource:
   labels: {}
   # -- Annotations for those Gateways.
   annotations: {}
+
+# The cluster-local gateway, through which calls inside the cluster reach a canary. The chart creates
+# it on Istio and Envoy Gateway, unless one exists. See docs/reference/canaries.md.
+localGateway:
+  # -- Create it. Knative mode has one regardless.
+  create: true
+  # -- Its pods. An Istio Gateway uses the pods of the ingress gateway instead.
+  replicas: 2
+  # -- The ports that it serves besides 80. List your predictors' gRPC ports.
+  grpcPorts: [7070, 8001, 8081, 8500, 9000]
 
 # An Istio mesh that contains the model pods. See docs/install/istio-mesh.md.
 mesh:

@@ -101,6 +101,7 @@ def test_the_templates_know_no_further_values() -> None:
     used = set(re.findall(r"\.Values\.([A-Za-z.]+)", TEMPLATES))
     keys = ("gatewayCertificates", "gatewayImplementation", "ingressDomain", "modelHost")
     keys += ("additionalProviders", "disableHTTPRouteTimeout", "kserveIngressGateway")
+    keys += ("localGateway",)
     ingress = {f"configuration.ingress.{key}" for key in keys}
     parents = {
         "knative",
@@ -143,7 +144,7 @@ def test_the_chart_is_of_the_programs_version() -> None:
 def test_custom_resources_are_left_to_others() -> None:
     """Helm never upgrades the contents of crds/, and KServe may own these CRDs."""
     assert not (files.CHART / "crds").exists()
-    assert "CustomResourceDefinition" not in TEMPLATES
+    assert "kind: CustomResourceDefinition" not in TEMPLATES
 
 
 def test_check_knows_the_annotations_of_the_controllers_deployment() -> None:

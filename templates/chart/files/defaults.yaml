@@ -27,6 +27,7 @@ commonLabels: {}
 allowRemoval: []
 ignoreKServe: false
 readerRole: {create: true, groups: []}
+localGateway: {create: true, replicas: 2, grpcPorts: [7070, 8001, 8081, 8500, 9000]}
 mesh: {mode: "", allowFrom: []}
 knative: {ingressClasses: []}
 knativeServing:

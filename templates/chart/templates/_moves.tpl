@@ -160,6 +160,9 @@ All releases use the same field managers, so only their kinds, classes and selec
 {{- if and $hadGateway (not (has "gatewayResource" .Values.allowRemoval)) -}}
 {{- include "ingressctl.check.gatewayRemovals" . -}}
 {{- end -}}
+{{- if and .Release.IsUpgrade (not (has "gatewayResource" .Values.allowRemoval)) -}}
+{{- include "ingressctl.check.localGatewayRemovals" . -}}
+{{- end -}}
 {{- if not (or .Values.dryRun (has "provider" .Values.allowRemoval)) -}}
 {{- include "ingressctl.check.providerRemovals" . -}}
 {{- end -}}

@@ -25,9 +25,12 @@
 {{- end -}}
 {{- if .Values.knativeServing.enabled -}}
 {{- $_ := merge $ingress (include "ingressctl.serving.localGateway" . | fromYaml) -}}
-{{- else if include "ingressctl.gatewayResource.hasIstioLocal" . -}}
-{{- $local := include "ingressctl.serving.istioLocalGateway" . | fromYaml -}}
+{{- else if include "ingressctl.localGateway.istio" . -}}
+{{- $local := include "ingressctl.localGateway.istio" . | fromJson -}}
 {{- $_ := merge $ingress (dict "localGateway" (printf "%s/%s" $local.namespace $local.name) "localGatewayService" $local.service) -}}
+{{- else if include "ingressctl.localGateway.api" . -}}
+{{- $local := include "ingressctl.localGateway.api" . | fromJson -}}
+{{- $_ := merge $ingress (dict "localGateway" (printf "%s/%s" $local.namespace $local.name) "localGatewayService" $local.host) -}}
 {{- end -}}
 {{- if .Values.tls.enabled -}}
 {{- $_ := merge $ingress (dict "urlScheme" "https") -}}

@@ -15,15 +15,6 @@
 {{- if and $values.create (has (last .) $providers) }}true{{ end -}}
 {{- end -}}
 
-{{/*
-"true" if the chart creates an Istio Gateway for cluster-local hosts, which Knative mode and the
-in-cluster split of canaries use. Its Service finds Istio's pods only in their own namespace.
-*/}}
-{{- define "ingressctl.gatewayResource.hasIstioLocal" -}}
-{{- $isNeeded := or .Values.knativeServing.enabled .Values.gatewayResource.namespace -}}
-{{- if and $isNeeded (include "ingressctl.gatewayResource.has" (list . "istio")) }}true{{ end -}}
-{{- end -}}
-
 {{/* The labels and annotations of the Gateways that the chart creates. */}}
 {{- define "ingressctl.gatewayResource.metadata" -}}
 {{- $labels := include "ingressctl.labels" (dict "root" . "component" "gateway-resource") | fromYaml -}}

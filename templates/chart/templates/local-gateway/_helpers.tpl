@@ -1,0 +1,127 @@
+{{/*
+The cluster-local gateway that the chart creates for Gateway API, or nothing. Only Envoy Gateway and
+Istio get one, because another implementation could give a second Gateway a public address.
+*/}}
+{{- define "ingressctl.localGateway.api" -}}
+{{- $ingress := include "ingressctl.localGateway.kserveIngress" . | fromJson -}}
+{{- $className := "" -}}
+{{- if include "ingressctl.gatewayResource.has" (list . "gateway_api") -}}
+{{- $className = .Values.gatewayResource.className -}}
+{{- else if and (include "ingressctl.localGateway.isLackedByKServe" .) (has "gateway_api" .Values.providers) -}}
+{{- $className = .Values.gatewayResource.className -}}
+{{- if and (not $className) (or $ingress.enableGatewayApi (eq .Values.provider "gateway_api")) (contains "/" ($ingress.kserveIngressGateway | default "")) -}}
+{{- $public := include "ingressctl.localGateway.lookup" (list . "gateway.networking.k8s.io/v1/Gateway" (dir $ingress.kserveIngressGateway) (base $ingress.kserveIngressGateway)) | fromJson -}}
+{{- $className = dig "spec" "gatewayClassName" "" $public -}}
+{{- end -}}
+{{- end -}}
+{{- if $className -}}
+{{- $class := include "ingressctl.localGateway.lookup" (list . "gateway.networking.k8s.io/v1/GatewayClass" "" $className) | fromJson -}}
+{{- $usual := dict "eg" "gateway.envoyproxy.io/gatewayclass-controller" "istio" "istio.io/gateway-controller" -}}
+{{- $controller := dig "spec" "controllerName" (get $usual $className) $class -}}
+{{- $isNamed := eq (.Values.configuration.ingress.gatewayImplementation | default "") "envoy-gateway" -}}
+{{- $name := printf "%s-local" (include "ingressctl.gatewayResource.name" . | trunc 57) -}}
+{{- $namespace := include (.Values.configuration.create | ternary "ingressctl.gatewayNamespace" "ingressctl.configNamespace") . -}}
+{{- $found := dict "name" $name "namespace" $namespace "className" $className -}}
+{{- $watched := .Values.namespaces | default (list $namespace .Values.gatewayResource.proxyNamespace) -}}
+{{- $hasOther := .Values.configuration.ingress.localGateway | default (printf "%s/%s" $namespace $name) | ne (printf "%s/%s" $namespace $name) -}}
+{{- $isWanted := and .Values.localGateway.create (not .Values.knativeServing.enabled) (not $hasOther) (has $namespace $watched) -}}
+{{- if or $isNamed (eq $controller $usual.eg) -}}
+{{- $parameters := dig "spec" "parametersRef" dict $class -}}
+{{- $proxy := dict -}}
+{{- if eq (get $parameters "kind") "EnvoyProxy" -}}
+{{- $proxy = include "ingressctl.localGateway.lookup" (list . "gateway.envoyproxy.io/v1alpha1/EnvoyProxy" (get $parameters "namespace") $parameters.name) | fromJson | dig "spec" dict -}}
+{{- end -}}
+{{- $home := .Values.gatewayResource.proxyNamespace -}}
+{{- $hasHome := or (not $class) (include "ingressctl.localGateway.lookup" (list . "v1/Namespace" "" $home) | fromJson) -}}
+{{- if or (include "ingressctl.serving.envoyGateways" .) (and $isWanted $hasHome (has $home $watched) (not $proxy.mergeGateways)) -}}
+{{- $service := printf "%s-local" (include "ingressctl.outsideName" . | trunc 56 | trimSuffix "-") -}}
+{{- merge $found (dict "implementation" "envoy-gateway" "service" $service "host" (printf "%s.%s.%s" $service $home (include "ingressctl.serviceDomain" .)) "inherited" (dig "provider" "kubernetes" dict $proxy)) | toJson -}}
+{{- end -}}
+{{- else if and $isWanted (eq $controller $usual.istio) -}}
+{{- merge $found (dict "implementation" "istio" "host" (printf "%s-%s.%s.%s" $name $className $namespace (include "ingressctl.serviceDomain" .))) | toJson -}}
+{{- end -}}
+{{- end -}}
+{{- end -}}
+
+{{/* The Istio Gateway for cluster-local hosts, or nothing. Its Service must be beside Istio's pods. */}}
+{{- define "ingressctl.localGateway.istio" -}}
+{{- $selector := .Values.gatewayResource.selector | default (dict "istio" "ingressgateway") -}}
+{{- if include "ingressctl.gatewayResource.has" (list . "istio") -}}
+{{- if or .Values.knativeServing.enabled (and .Values.localGateway.create .Values.gatewayResource.namespace) -}}
+{{- merge (include "ingressctl.serving.istioLocalGateway" . | fromYaml) (dict "selector" $selector) | toJson -}}
+{{- end -}}
+{{- else if and (include "ingressctl.localGateway.isLackedByKServe" .) (has "istio" .Values.providers) (not (include "ingressctl.localGateway.api" .)) -}}
+{{- $namespace := .Values.gatewayResource.namespace | default "istio-system" -}}
+{{- $public := include "ingressctl.localGateway.lookup" (list . "v1/Service" $namespace "istio-ingressgateway") | fromJson -}}
+{{- if and (or $public .Values.gatewayResource.namespace) (has $namespace (.Values.namespaces | default (list $namespace))) -}}
+{{- $name := printf "%s-local" (include "ingressctl.outsideName" . | trunc 57) -}}
+{{- $selector = .Values.gatewayResource.selector | default (dig "spec" "selector" $selector $public) -}}
+{{- dict "name" $name "namespace" (include "ingressctl.configNamespace" .) "serviceNamespace" $namespace "selector" $selector "service" (printf "%s.%s.%s" $name $namespace (include "ingressctl.serviceDomain" .)) | toJson -}}
+{{- end -}}
+{{- end -}}
+{{- end -}}
+
+{{/* "true" if the release writes routes under KServe's ConfigMap, which names no gateway that exists. */}}
+{{- define "ingressctl.localGateway.isLackedByKServe" -}}
+{{- $writesAliases := and (has "routes" .Values.write) (not .Values.dryRun) (ne .Values.compat "kserve") -}}
+{{- if and .Values.localGateway.create .Values.beside $writesAliases (not .Values.configuration.create) -}}
+{{- $host := (include "ingressctl.localGateway.kserveIngress" . | fromJson).localGatewayService | default "" | splitList "." -}}
+{{- $exists := and (gt (len $host) 1) (include "ingressctl.localGateway.lookup" (list . "v1/Service" (index $host 1) (first $host)) | fromJson) -}}
+{{- if not $exists }}true{{ end -}}
+{{- end -}}
+{{- end -}}
+
+{{/* The key `ingress` of KServe's ConfigMap. */}}
+{{- define "ingressctl.localGateway.kserveIngress" -}}
+{{- $stored := include "ingressctl.localGateway.lookup" (list . "v1/ConfigMap" (include "ingressctl.configNamespace" .) "inferenceservice-config") | fromJson -}}
+{{- dig "data" "ingress" "{}" $stored -}}
+{{- end -}}
+
+{{/*
+A stored object as JSON, or {} if it is missing or may not be read. The argument is
+(list ROOT APIVERSION/KIND NAMESPACE NAME).
+*/}}
+{{- define "ingressctl.localGateway.lookup" -}}
+{{- $root := first . -}}
+{{- $kind := index . 1 -}}
+{{- $mayLook := or (not $root.Values.namespaces) $root.Values.clusterScopedReads -}}
+{{- $isServed := or (hasPrefix "v1/" $kind) ($root.Capabilities.APIVersions.Has $kind) -}}
+{{- if and $mayLook $isServed }}{{ lookup (dir $kind) (base $kind) (index . 2) (index . 3) | toJson }}{{ else }}{}{{ end -}}
+{{- end -}}
+
+{{/* The label and the annotation by which the controller finds a gateway beside KServe's ConfigMap. */}}
+{{- define "ingressctl.localGateway.metadata" -}}
+{{- $metadata := include "ingressctl.gatewayResource.metadata" .root | fromYaml -}}
+{{- /* Those of a public Gateway API Gateway may ask for a load balancer. */ -}}
+{{- if not .inherits }}{{ $_ := unset $metadata "annotations" }}{{ end -}}
+{{- $own := dict "labels" (dict "ingressctl.dev/local-gateway" "true") "annotations" (merge (dict "ingressctl.dev/local-gateway-service" .host) (.annotations | default dict)) -}}
+{{- merge $own $metadata | toYaml -}}
+{{- end -}}
+
+{{/* The ports at which gRPC clients reach an alias as they reach the predictor's own Service. */}}
+{{- define "ingressctl.localGateway.grpcPorts" -}}
+{{- range without (.root.Values.localGateway.grpcPorts | toStrings) "80" "81" }}
+- {name: grpc-{{ . }}, port: {{ . }}, targetPort: {{ $.target }}}
+{{- end }}
+{{- end -}}
+
+{{/* Refuse to delete a local gateway that aliases lead to. Their callers would fail until DNS changes. */}}
+{{- define "ingressctl.check.localGatewayRemovals" -}}
+{{- $home := include "ingressctl.configNamespace" . -}}
+{{- $candidates := list ((include "ingressctl.localGateway.kserveIngress" . | fromJson).localGateway | default "") -}}
+{{- range list "ingressctl.gatewayResource.name" "ingressctl.outsideName" -}}
+{{- $candidates = append $candidates (printf "%s/%s-local" $home (include . $ | trunc 57)) -}}
+{{- end -}}
+{{- $kinds := dict "istio" "networking.istio.io/v1/Gateway" "gateway_api" "gateway.networking.k8s.io/v1/Gateway" -}}
+{{- range $provider, $helper := dict "istio" "ingressctl.localGateway.istio" "gateway_api" "ingressctl.localGateway.api" -}}
+{{- $kept := include $helper $ | default "{}" | fromJson -}}
+{{- range $candidate := without (compact (uniq $candidates)) (printf "%v/%v" $kept.namespace $kept.name) -}}
+{{- $gateway := include "ingressctl.localGateway.lookup" (list $ (get $kinds $provider) (dir $candidate) (base $candidate)) | fromJson -}}
+{{- if and $gateway (not (include "ingressctl.isForeign" (dict "root" $ "object" $gateway))) -}}
+{{- with include "ingressctl.storedRoutes" (dict "root" $ "provider" $provider "gateway" $candidate) | regexFind `\S+-incluster\b` -}}
+{{- fail (printf "this upgrade would delete the cluster-local Gateway %s, which still serves %s. Keep localGateway.create and gatewayResource as they are until its aliases have moved. To delete it anyway, add --set 'allowRemoval={gatewayResource}'" $candidate .) -}}
+{{- end -}}
+{{- end -}}
+{{- end -}}
+{{- end -}}
+{{- end -}}

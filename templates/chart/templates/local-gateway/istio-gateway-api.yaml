@@ -1,0 +1,39 @@
+{{- /* Istio runs the pods of this Gateway, and takes their number from the ConfigMap. */}}
+{{- include "ingressctl.applyDefaults" . }}
+{{- $local := include "ingressctl.localGateway.api" . | default "{}" | fromJson }}
+{{- if eq (get $local "implementation") "istio" }}
+apiVersion: gateway.networking.k8s.io/v1
+kind: Gateway
+metadata:
+  name: {{ $local.name }}
+  namespace: {{ $local.namespace }}
+  {{- $private := dict "networking.istio.io/service-type" "ClusterIP" }}
+  {{- include "ingressctl.localGateway.metadata" (dict "root" . "host" $local.host "annotations" $private) | nindent 2 }}
+spec:
+  gatewayClassName: {{ quote $local.className }}
+  infrastructure:
+    parametersRef: {group: "", kind: ConfigMap, name: {{ $local.name }}}
+  listeners:
+  - name: http
+    port: 80
+    protocol: HTTP
+    allowedRoutes: {{ include "ingressctl.gatewayResource.allowedRoutes" . }}
+---
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: {{ $local.name }}
+  namespace: {{ $local.namespace }}
+  labels:
+    {{- include "ingressctl.labels" (dict "root" . "component" "gateway-resource") | nindent 4 }}
+data:
+  deployment: |
+    spec: {replicas: {{ .Values.localGateway.replicas }}}
+  podDisruptionBudget: |
+    spec: {maxUnavailable: 1}
+  service: |
+    spec:
+      ports:
+      - {name: http, port: 80}
+      {{- include "ingressctl.localGateway.grpcPorts" (dict "root" . "target" 80) | trim | nindent 6 }}
+{{- end }}

@@ -25,7 +25,7 @@ from ingressctl.api.kserve.inferenceservices import (
     MODE_ANNOTATION,
 )
 from ingressctl.core.status import workload_progress
-from ingressctl.sources.kserve.inferenceservice import edit_consent
+from ingressctl.sources.kserve.inferenceservice import edit_identity
 
 QUIET_SECONDS = 5
 """KServe's status does not tell when it has finished, so its objects must stop changing."""
@@ -147,7 +147,7 @@ class BesideHistory(KServeHistory):
         objects = self._service.build(state)
         target = ("isvc", NAME, "-n", self._namespace, "--ignore-not-found", "-o=json")
         if stored := self._bed.kubectl("get", *target):  # a consent depends on the previous one
-            edit = edit_consent.identify_edit(objects[0], json.loads(stored))
+            edit = edit_identity.identify_edit(objects[0], json.loads(stored))
             objects[0]["metadata"]["annotations"][ALLOW_EDIT] = edit
         return objects
 

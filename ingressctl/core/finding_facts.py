@@ -42,12 +42,6 @@ DENIED_HOST = Fact[str]("host", codes.HOST_NOT_ALLOWED)
 EARLIER_DEFINITION = Fact[str]("earlier", codes.DUPLICATE_OBJECT)
 FAILING_STEP_URL = Fact[str]("url", codes.STEP_URL_FAILS)
 IS_RUNTIME_MISSING = Fact[bool]("is_runtime_missing", codes.NO_USABLE_RUNTIME)
-SHIFTED_BACKEND = Fact[str](
-    "backend",
-    codes.BACKEND_DELETED_BEFORE_ROUTE,
-    codes.MODEL_MAY_SKIP_COMPARISON,
-    codes.OLD_MODEL_GAINS_TRAFFIC,
-)
 UNCOVERED_HOSTS = Fact[tuple[str, ...]]("uncovered", codes.HOST_WITHOUT_CERTIFICATE)
 UNUSED_SUPPRESSION = Fact[str]("written", codes.UNUSED_SUPPRESSION)
 WRITE_REJECTION = Fact[str]("text", codes.WRITE_REJECTED)

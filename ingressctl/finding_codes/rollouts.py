@@ -394,8 +394,8 @@ EDIT_REFUSED = define(
 )
 """Cause: Both versions of the service are valid, but the edit from one to the other would fail
 requests, or give traffic to a model that the rollout plan has not accepted. The message ends with
-the code of that harm. Against files, a revert under a plan is reported too, because only the
-cluster knows which models were accepted.
+the code of that harm. From Flux, Argo CD and Helm, the webhook admits a risky port, name or share.
+Against a directory, a revert is reported too, because only the cluster and Git have the history.
 
 Example: A model was rolled back, and the next commit removes the plan.
 

@@ -133,7 +133,7 @@ def test_a_provider_may_lose_a_timeout_but_not_a_canary():
     split = service()
     canary = renamed("v2", "next")["spec"]["predictor"]
     split["spec"]["canary"] = [{"trafficPercent": 20, "predictor": canary}]
-    assert "caused by IC4001" in check([service()], [split], *flags).out
+    assert "provider ingress has no weights" in check([service()], [split], *flags).out
 
 
 def test_an_unclassified_warning_is_harm(monkeypatch):

@@ -176,7 +176,7 @@ ALL = (
     ),
     Golden(
         "check-held",
-        ("check", "-f", RAISED, "--against", HELD, "--provider", "ingress"),
+        ("check", "-f", HELD, "--against", RAISED, "--provider", "ingress"),
         0,
         ("1 unchanged", "0 introduced", "Passed:"),
     ),

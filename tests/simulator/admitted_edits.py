@@ -57,9 +57,13 @@ class Team:
     def stored(self):
         return self.cluster.api.objects[SERVICE]
 
-    def review(self, obj):
+    def decide(self, obj, *, is_deployer=False):
+        old = self.cluster.get(obj)
+        return decisions.review_object(obj, old, self.reader, is_deployer=is_deployer)
+
+    def review(self, obj, *, is_deployer=False):
         """Return the text of the refusals, or ""."""
-        errors = decisions.review_object(obj, self.cluster.get(obj), self.reader).errors
+        errors = self.decide(obj, is_deployer=is_deployer).errors
         texts = (f"{findings.format_message(e)}: {findings.format_help(e)}" for e in errors)
         return "\n".join(texts)
 

@@ -183,6 +183,7 @@ def test_a_consent_allows_only_its_own_edit_once():
         assert not team.review(forced)  # the next sync
         team.cluster.apply(allow(build_service(BLUE), consent))
         team.cluster.settle()
+        team.cluster.api.set_status(team.stored, {}, "velero")  # or else the edit would be a return
         assert "IC7401" in team.review(forced)
 
 
@@ -226,11 +227,12 @@ def test_a_forced_edit_that_does_not_start_can_be_reverted(harm):
         assert not team.review(old)
 
 
-def test_a_graph_counts_as_a_caller():
+def test_a_graph_draws_only_a_warning_because_the_same_commit_may_change_it():
     with start(build_service(BLUE, canary=BY_NAME), is_beside=True) as team:
         assert not team.review(build_service(GREEN))
         team.deploy(GRAPH)
-        assert "IC7404" in team.review(build_service(GREEN))
+        decision = team.decide(build_service(GREEN))
+        assert (decision.errors, [risk.code for risk in decision.risks]) == ((), ["IC7404"])
 
 
 def test_a_canary_must_be_ready_before_it_is_promoted_by_name():

@@ -6,6 +6,7 @@ A model is named by the hash in `Progress.model`. Each list ends with its most r
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
+from functools import reduce
 
 import msgspec
 
@@ -88,6 +89,10 @@ class ModelRecord(msgspec.Struct, frozen=True, omit_defaults=True, rename="camel
         rejected = (entry.model for entry in reversed(self.rejected))
         known = (progress.model if progress else "", *reversed(self.accepted), *rejected)
         return next((other for other in known if split_digest(other)[0] == model), model)
+
+    def accept_all(self, models: Iterable[str]) -> ModelRecord:
+        """Return the record in which these models are accepted, in this order."""
+        return reduce(ModelRecord.accept, models, self)
 
     def accept(self, model: str) -> ModelRecord:
         """Return the record with this model as the most recently accepted one."""

@@ -6,6 +6,7 @@ import shlex
 from collections.abc import Iterator
 from typing import NamedTuple
 
+from ingressctl.api.deployers import ARGO_CD
 from ingressctl.api.formats.mappings import get_mapping, omit_keys
 from ingressctl.api.refs import MAPPINGS, Raw, annotations_of, labels_of, ref_of
 from ingressctl.cli.canary.storage import FIELD_MANAGER
@@ -15,7 +16,6 @@ _KUSTOMIZE, _HELM = "kustomize.toolkit.fluxcd.io", "helm.toolkit.fluxcd.io"
 _NOT_APPLIED = {"reconcile": ("disabled",), "ssa": ("ignore", "ifnotpresent")}
 """The values of Flux's control keys under which it does not update an existing object."""
 _STAYS_ABORTED = "stays at 0%; revert it in Git, or raise attempt to retry it"
-_ARGO_MANAGER = "argocd-controller"
 _APPLICATION_SET = (
     " (under an ApplicationSet, first add /spec/syncPolicy to its ignoreApplicationDifferences, or "
     "it undoes this)"
@@ -88,7 +88,7 @@ def _find_argo(obj: Raw) -> Deployer | None:
     name, _, tracked = str(annotations_of(obj).get("argocd.argoproj.io/tracking-id")).partition(":")
     if tracked != f"{ref.group}/{ref.kind}:{ref.namespace}/{ref.name}":  # absent, or a copy
         name = labels.get("argocd.argoproj.io/instance", "")
-    if not name and managed_fields.has_manager(obj, _ARGO_MANAGER):
+    if not name and managed_fields.has_manager(obj, ARGO_CD):
         name = labels.get("app.kubernetes.io/instance", "")
     if not name:
         return None

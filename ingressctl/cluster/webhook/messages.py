@@ -9,6 +9,7 @@ from typing import Annotated, Any, Literal
 import msgspec
 import orjson
 
+from ingressctl.api import deployers
 from ingressctl.api.records import Record
 from ingressctl.api.refs import Raw
 
@@ -25,6 +26,10 @@ class _UserInfo(msgspec.Struct):
     username: str = ""
 
 
+class _Options(msgspec.Struct, rename="camel"):
+    field_manager: str = ""
+
+
 class _Request(msgspec.Struct, rename="camel"):
     uid: Annotated[str, msgspec.Meta(min_length=1)]
     operation: Literal["CREATE", "UPDATE", "DELETE", "CONNECT"]
@@ -32,6 +37,7 @@ class _Request(msgspec.Struct, rename="camel"):
     sub_resource: str = ""
     dry_run: bool | None = None
     user_info: _UserInfo = msgspec.field(default_factory=_UserInfo)
+    options: _Options | None = None
     object: dict[str, Any] | None = None
     old_object: dict[str, Any] | None = None
 
@@ -67,6 +73,7 @@ class AdmissionRequest(Record):
     old: Raw | None
     dry_run: bool
     user: str = ""
+    is_deployer: bool = False
 
 
 class AdmissionResponse(Record):
@@ -94,9 +101,9 @@ def decode_request(body: bytes) -> tuple[str, AdmissionRequest | None]:
     old = None
     if request.operation == "UPDATE":
         old = _complete_object(request.old_object, "oldObject", request.namespace)
-    return request.uid, AdmissionRequest(
-        obj, old, bool(request.dry_run), request.user_info.username
-    )
+    user = request.user_info.username
+    is_deployer = deployers.is_deployer((request.options or _Options()).field_manager, user)
+    return request.uid, AdmissionRequest(obj, old, bool(request.dry_run), user, is_deployer)
 
 
 def _complete_object(obj: Any, field: str, namespace: str) -> Raw:

@@ -17,13 +17,14 @@ from ingressctl.api.kserve import (
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, is_terminating, kind_of, labels_of, ref_of
 from ingressctl.cluster.cache.cluster_cache import ClusterCache
+from ingressctl.cluster.telemetry.events import EventRecorder
 from ingressctl.cluster.webhook import json_patch
 from ingressctl.cluster.webhook.messages import AdmissionRequest, AdmissionResponse
 from ingressctl.cluster.webhook.references import ReferenceFetcher
 from ingressctl.core import findings
 from ingressctl.core.kinds import CONFIG_MAP, DEPLOYMENT, KNATIVE_SERVICE
 from ingressctl.core.provider import Provider
-from ingressctl.core.results.outcome import Finding
+from ingressctl.core.results.outcome import Event, Finding
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.interface import Source
 from ingressctl.reconcile.admission import decisions, registration
@@ -42,7 +43,9 @@ class ResourceWebhooks:
         sources: Sequence[Source],
         namespaces: Collection[str],
         references: ReferenceFetcher | None = None,
+        recorder: EventRecorder | None = None,
     ) -> None:
+        self._recorder = recorder
         self._references = references
         self._cache = cache
         self._providers = providers
@@ -71,9 +74,9 @@ class ResourceWebhooks:
         if self._cache.misconfigured and not self._is_serving(obj):
             warning = f"not validated, because {self._config} is invalid; run ingressctl check"
             return AdmissionResponse(warnings=(warning,))
-        fetcher = self._references
-        fetched = await fetcher.fetch(obj, old, self._read_cache()) if fetcher else ()
-        return _to_response(decisions.review_object(obj, old, self._read_cache().over(fetched)))
+        reader = await self._read_references(request)
+        decision = decisions.review_object(obj, old, reader, is_deployer=request.is_deployer)
+        return self._respond(request, decision)
 
     async def mutate_traffic(self, request: AdmissionRequest) -> AdmissionResponse:
         """Keep KServe's update of a Knative Service from reviving an abandoned canary."""
@@ -109,7 +112,25 @@ class ResourceWebhooks:
             return AdmissionResponse(warnings=self._warn_of_held_services())
         if not self._was_or_is_managed(obj, old):
             return AdmissionResponse()
-        return _to_response(decisions.review_rollout(obj, old, self._read_cache()))
+        reader = await self._read_references(request)
+        decision = decisions.review_rollout(obj, old, reader, is_deployer=request.is_deployer)
+        return self._respond(request, decision)
+
+    async def _read_references(self, request: AdmissionRequest) -> Reader:
+        """Return a reader of the cache, and of the objects that the review looks up."""
+        if self._references is None:
+            return self._read_cache()
+        fetched = await self._references.fetch(request.obj, request.old, self._read_cache())
+        return self._read_cache().over(fetched)
+
+    def _respond(
+        self, request: AdmissionRequest, decision: decisions.Decision
+    ) -> AdmissionResponse:
+        if self._recorder and request.old and not request.dry_run:
+            for line in _format_findings(decision.risks):
+                event = Event("Warning", "RiskyEditAdmitted", line)
+                self._recorder.record(request.old, event, action="Update")
+        return _to_response(decision)
 
     def _warn_of_held_services(self) -> tuple[str, ...]:
         services = self._read_cache().list(inferenceservices.KIND)

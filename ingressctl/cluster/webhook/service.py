@@ -7,12 +7,14 @@ state with the controller, so it can run on another thread (see `thread`).
 from __future__ import annotations
 
 import asyncio
+import socket
 from collections.abc import Mapping, Sequence
 
 from ingressctl.api.records import Record
 from ingressctl.cluster.cache.cluster_cache import CacheObserver, ClusterCache
 from ingressctl.cluster.cache.informers import Informer, InformerTiming
 from ingressctl.cluster.client.rest import RestClient
+from ingressctl.cluster.telemetry.events import EventRecorder
 from ingressctl.cluster.webhook import certificate_sources
 from ingressctl.cluster.webhook.metrics import WebhookMetrics
 from ingressctl.cluster.webhook.options import WebhookOptions
@@ -25,6 +27,8 @@ from ingressctl.core.kinds import Resource
 from ingressctl.core.provider import Provider
 from ingressctl.core.settings import Settings
 from ingressctl.core.source.interface import Source
+
+_REPORTER = "ingressctl.dev/webhook"
 
 
 class AdmissionConfig(Record, kw_only=True):
@@ -70,13 +74,18 @@ class AdmissionService:
     async def run(self, client: RestClient, stop: asyncio.Event) -> None:
         """Serve until `stop` is set and the drain period has passed. Raises ListenError."""
         options = self._config.options
-        server = WebhookServer(self._create_webhooks(client), self._metrics, lambda: self.unready)
+        recorder = EventRecorder(
+            client, controller=_REPORTER, instance=socket.gethostname(), may_write=lambda: True
+        )
+        webhooks = self._create_webhooks(client, recorder)
+        server = WebhookServer(webhooks, self._metrics, lambda: self.unready)
         try:
             await server.start(options.port, self._certificate.context)
             async with asyncio.TaskGroup() as group:
                 tasks = (
                     group.create_task(self._run_cache(client)),
                     group.create_task(self._refresh_certificate(client)),
+                    group.create_task(recorder.run()),
                 )
                 await stop.wait()
                 # API servers keep calling until they see that this pod has left the Service.
@@ -87,11 +96,11 @@ class AdmissionService:
         finally:
             await server.stop()
 
-    def _create_webhooks(self, client: RestClient) -> dict[str, Webhook]:
+    def _create_webhooks(self, client: RestClient, recorder: EventRecorder) -> dict[str, Webhook]:
         config = self._config
         references = ReferenceFetcher(client, config.sources, config.namespaces)
         resources = ResourceWebhooks(
-            self._cache, config.providers, config.sources, config.namespaces, references
+            self._cache, config.providers, config.sources, config.namespaces, references, recorder
         )
         webhooks: dict[str, Webhook] = {
             "/mutate": resources.mutate,

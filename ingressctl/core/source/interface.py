@@ -21,6 +21,7 @@ from ingressctl.core.snapshot import Claim, Reader, Snapshot
 from ingressctl.core.source import canary_edits
 from ingressctl.core.source.checks import Check, SimulationView
 from ingressctl.core.source.columns import Column, ReadinessColumn
+from ingressctl.core.source.edit_harms import Harm
 from ingressctl.core.source.gateway_choice import GatewayChoice
 from ingressctl.core.source.model_host import Join
 from ingressctl.core.source.permissions import PolicyRule
@@ -147,8 +148,12 @@ class Admission(Record, kw_only=True):
     """Finds the webhook's warnings that depend on other source objects, which it fetches."""
     check_write: Callable[[Raw, Raw | None, Reader], Iterable[Finding]] | None = None
     """Finds the webhook's warnings that depend on the stored version, which a create lacks."""
-    review_edit: Callable[[Raw, Raw, Reader], Iterable[Finding]] | None = None
-    """Returns the errors that refuse a harmful edit, given the new and the stored version."""
+    find_harms: Callable[[Raw, Raw, Reader, Reader], Iterable[Harm]] | None = None
+    """Finds the harms of an edit, given the new and the stored version, and a reader for each."""
+    is_return: Callable[[Raw, Raw, Reader], bool] | None = None
+    """Returns whether the new version restores one that the stored object has recently served."""
+    identify_spec: Callable[[Raw], str] | None = None
+    """Returns a value that two versions share if an edit to one is also a return to the other."""
     hold_traffic: Callable[[Raw, Raw, Reader], Raw] | None = None
     """Returns the Knative Service to store, given another writer's update and the stored one."""
     check_configuration: Callable[[Raw, Reader], Iterable[Finding]] | None = None

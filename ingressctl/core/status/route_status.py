@@ -33,7 +33,15 @@ TAGGED_STEPS_ANNOTATION = "ingressctl.dev/tagged-steps"
 """Has the services to which all running routers of a graph deliver the tag header."""
 PRIVATE_STEPS_ANNOTATION = "ingressctl.dev/private-steps"
 """Has the `graph_privacy.record` of a graph."""
+SERVED_ANNOTATION = "ingressctl.dev/served-specs"
+"""Has the specs that a service has recently served."""
 _ANNOTATIONS = (READY_ANNOTATION, URL_ANNOTATION, STATUS_ANNOTATION, *rollback_status.ANNOTATIONS)
+_RECORDS = (
+    UNPUBLISHED_ANNOTATION,
+    PRIVATE_STEPS_ANNOTATION,
+    SERVED_ANNOTATION,
+    private_tags.ANNOTATION,
+)
 _URL_FIELDS = ("url", "address")
 
 Status = Mapping[str, Any]
@@ -129,7 +137,7 @@ def _copy_records(stored: Status, desired: Status) -> Status:
     annotations = get_mapping(desired, "annotations")
     if request := annotations.get(ROUTER_ANNOTATION):  # removing it would only cost another write
         stored = annotate(stored, ROUTER_ANNOTATION, request)
-    for key in (UNPUBLISHED_ANNOTATION, PRIVATE_STEPS_ANNOTATION, private_tags.ANNOTATION):
+    for key in _RECORDS:
         stored = annotate(stored, key, annotations.get(key, ""))
     for key in (SOLE_VERSION_ANNOTATION, TAGGED_STEPS_ANNOTATION):
         stored = annotate(stored, key, annotations.get(key, ""))

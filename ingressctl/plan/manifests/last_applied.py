@@ -7,6 +7,7 @@ from typing import Any
 
 import orjson
 
+from ingressctl.api.deployers import ARGO_CD, FLUX, HELM_PREFIXES
 from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.formats.merge_patch import apply_merge_patch, build_merge_patch
 from ingressctl.api.records import Record
@@ -16,10 +17,7 @@ from ingressctl.plan.manifests.field_owners import FieldOwners, Manager
 
 ANNOTATION = "kubectl.kubernetes.io/last-applied-configuration"
 
-_FLUX = "kustomize-controller"
-_HELM = ("helm", "terraform-provider-helm")
-"""The prefixes of Helm's field managers, which are named after the program that embeds it."""
-_DEPLOYERS = frozenset({"kubectl", "helm", "helm-controller", "argocd-controller", _FLUX})
+_DEPLOYERS = frozenset({"kubectl", "helm", "helm-controller", ARGO_CD, FLUX})
 
 
 class Method(Enum):
@@ -45,7 +43,7 @@ def find(live: Raw, manifest: Raw, owners: FieldOwners) -> LastApply:
     """Return the apply that a manifest follows. Of several, it is the most similar one."""
     candidates = []
     for manager in owners.managers:
-        if manager.is_server_side or manager.name.startswith(_HELM):
+        if manager.is_server_side or manager.name.startswith(HELM_PREFIXES):
             is_merged = deployer_habits.is_merged_by_flux(live, manifest)
             managers = (manager,) if is_merged else (manager, *_list_replaced(manager, owners))
             method = Method.SERVER_SIDE if manager.is_server_side else Method.HELM
@@ -88,7 +86,7 @@ def record_edit(live: Raw, edited: Raw) -> Raw:
 
 def _list_replaced(applier: Manager, owners: FieldOwners) -> list[Manager]:
     """Flux takes over what kubectl has written, in order to undo manual edits."""
-    prefixes = ("kubectl", "before-first-apply") if applier.name == _FLUX else ()
+    prefixes = ("kubectl", "before-first-apply") if applier.name == FLUX else ()
     return [manager for manager in owners.managers if manager.name.startswith(prefixes)]
 
 

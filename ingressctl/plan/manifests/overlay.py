@@ -87,6 +87,7 @@ class BaseSimulation(Record):
             fresh=own.fresh,
             exported=own.exported,
             pruned=own.pruned,
+            reverted=own.reverted,
             completes_rollouts=own.completes_rollouts,
         )
 

@@ -96,7 +96,10 @@ def _find_refusals(
     if overlaid.base_platform or admission_review.check_limits(item.before):
         return ()  # the base has no such webhook, or reading it would be unbounded work
     reader = Reader(overlaid.snapshot, settings, providers=providers.load_providers())
-    return decisions.review_edit(result.stored, item.before, reader)
+    # The prediction of a plan has already changed the status to the one after the edit.
+    obj = {**result.stored, "status": item.obj.get("status") or {}}
+    harms = decisions.find_harms(obj, item.before, reader)
+    return tuple(harm.to_refusal() for harm in harms if harm.is_refused(is_deployer=False))
 
 
 def _undo(item: InputObject, overlaid: Overlay) -> InputObject:

@@ -32,7 +32,7 @@ from ingressctl.plan.traffic import (
 from ingressctl.plan.traffic.backend_changes import BackendChanges
 from ingressctl.plan.traffic.checks import (
     gateway_moves,
-    kserve_shifts,
+    mode_changes,
     started_rollouts,
     stopped_pods,
     unknown_changes,
@@ -123,10 +123,9 @@ def build_report(
         failures=unknown_changes.check(old, new, backends),
         unready=tuple(unready_canaries.find(preview.changed | routed_owners, after.snapshot)),
         risks=(
-            *kserve_shifts.check(certain, models, new.reader),
             *stopped_pods.check(certain),
             *gateway_moves.check(certain, old, new),
-            *kserve_shifts.check_modes(before, after, settings),
+            *mode_changes.check(before, after, settings),
             *started_rollouts.check(base, preview.simulation),
         ),
     )

@@ -8,14 +8,13 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping
 from contextlib import suppress
-from itertools import pairwise
 from typing import TYPE_CHECKING, NamedTuple
 
 from ingressctl.api.formats import masking
 from ingressctl.api.formats.mappings import get_list, get_mapping, get_text
 from ingressctl.api.knative import names
 from ingressctl.api.knative.names import build_deployment_name
-from ingressctl.api.kserve import inferencegraphs, inferenceservices
+from ingressctl.api.kserve import inferencegraphs, inferenceservices, model_names
 from ingressctl.api.kserve.inferenceservices import SOURCE_URI_ANNOTATION, InferenceService
 from ingressctl.api.kserve.pod_texts import STORAGE_PATH_PREFIX
 from ingressctl.api.refs import Kind, Raw, Ref, controller_ref, ref_of, uid_of
@@ -38,9 +37,6 @@ if TYPE_CHECKING:
     from ingressctl.plan.describe import traffic_splits
 else:
     traffic_splits = DeferredModule("ingressctl.plan.describe.traffic_splits")
-
-_MODEL_FLAGS = ("--model_id", "--model")
-"""The flags with which the Hugging Face runtime and vLLM download a model themselves."""
 
 
 class ModelChange(NamedTuple):
@@ -152,7 +148,7 @@ class ServedModels:
         spec = get_mapping(self._reader.get(service), "spec")
         predictor = get_mapping(spec, "predictor")
         has_canary = spec.get("canary") or predictor.get("canaryTrafficPercent") in range(100)
-        return "" if has_canary else masking.mask_text(_describe_spec(predictor))
+        return "" if has_canary else masking.mask_text(model_names.describe_spec(predictor))
 
     def _describe(self, backend: WeightedBackend) -> str:
         target = backend.target
@@ -162,7 +158,7 @@ class ServedModels:
         if (revision := self._describe_revision(target)) is not None:
             return revision
         if component := self._find_component(target):
-            return _describe_spec(component)
+            return model_names.describe_spec(component)
         selector = pod_templates.get_selector(self._reader.get(target.ref) or {})
         if backend.subset:
             host = gateway_topology.get_dns_name(target, self._reader)
@@ -194,7 +190,7 @@ class ServedModels:
         component = self._find_component(Service(ref.namespace, ref.name)) or {}
         if uid_of(revision) and not _runs(revision, component):
             return _describe_template(revision)
-        return _describe_spec(component)
+        return model_names.describe_spec(component)
 
     def _find_revision_template(self, target: Service) -> Raw:
         """Return a Revision, or else its Deployment's template. A dump may have only the latter."""
@@ -224,7 +220,7 @@ class ServedModels:
                 for canary, spec in zip(service.canaries, written, strict=False):
                     if service.canary_name(canary) == target.name:
                         stable = get_mapping(obj, "spec", "predictor")
-                        return _inherit_model(get_mapping(spec, "predictor"), stable)
+                        return model_names.inherit_model(get_mapping(spec, "predictor"), stable)
         return None
 
     def _iter_prefixes(self, kind: Kind, target: Service) -> Iterator[Raw]:
@@ -247,15 +243,6 @@ class ServedModels:
         return found.pop() if len(found) == 1 else ""
 
 
-def _inherit_model(canary: Raw, stable: Raw) -> Raw:
-    """Return a canary's spec, with the stable model and image if it names none of its own."""
-    if not _describe_spec(canary):
-        return stable
-    if any(_list_models(canary)):
-        return canary
-    return {**canary, "storageUris": [{"uri": model} for model in _list_models(stable)]}
-
-
 def _get_latest_revision(service: Raw) -> str:
     """Return the revision that a Knative Service's template describes."""
     created = get_text(service, "status", "latestCreatedRevisionName")
@@ -266,46 +253,18 @@ def _get_latest_revision(service: Raw) -> str:
 def _runs(revision: Raw, component: Raw) -> bool:
     """Return whether a Revision has every model and image that a component names."""
     pod = get_mapping(revision, "spec")
-    containers = (*_list_containers(pod), *get_list(pod, "initContainers"))
+    containers = (*model_names.list_containers(pod), *get_list(pod, "initContainers"))
     present = {
         # For `storage.path`, KServe leaves the scheme to its webhook.
         _describe_template(revision).removeprefix(STORAGE_PATH_PREFIX),
-        *_describe_spec(pod).split(", "),
+        *model_names.describe_spec(pod).split(", "),
         *(str(argument) for item in containers for argument in get_list(item, "args")),
     }
-    named = filter(None, _describe_spec(component).split(", "))
+    named = filter(None, model_names.describe_spec(component).split(", "))
     return all(name in present or name.lstrip("/") in present for name in named)
 
 
 def _describe_template(template: Raw) -> str:
     """Describe a pod template or a Revision. KServe annotates its own with their model."""
     uri = get_text(template, "metadata", "annotations", SOURCE_URI_ANNOTATION)
-    return uri or _describe_spec(get_mapping(template, "spec"))
-
-
-def _describe_spec(spec: Raw) -> str:
-    """List the models and the image of a component or a pod spec, as far as it names them."""
-    images = (get_text(container, "image") for container in _list_containers(spec))
-    return ", ".join(dict.fromkeys(filter(None, (*_list_models(spec), *images))))
-
-
-def _list_models(spec: Raw) -> list[str]:
-    models = [get_text(item, "uri") for item in get_list(spec, "storageUris")]
-    return models + [model for item in _list_containers(spec) for model in _iter_models(item)]
-
-
-def _list_containers(spec: Raw) -> list[Raw]:
-    """A component has its container under `model` or under the name of a framework."""
-    frameworks = [value for value in spec.values() if isinstance(value, dict)]
-    return [*frameworks, *map(get_mapping, get_list(spec, "containers")[:1])]
-
-
-def _iter_models(container: Raw) -> Iterator[str]:
-    """Yield the model from each field in which a container can name one, or "" if it is unset."""
-    yield get_text(container, "storageUri")
-    yield get_text(container, "storage", "path")
-    for variable in get_list(container, "env"):
-        if get_text(variable, "name") == masking.MODEL_VARIABLE:
-            yield get_text(variable, "value")
-    words = [word for item in get_list(container, "args") for word in str(item).split("=", 1)]
-    yield from (value for flag, value in pairwise(words) if flag in _MODEL_FLAGS)
+    return uri or model_names.describe_spec(get_mapping(template, "spec"))

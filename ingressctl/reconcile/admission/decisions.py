@@ -18,13 +18,14 @@ from ingressctl.api import limits
 from ingressctl.api.annotations.registry import ROUTED
 from ingressctl.api.formats import field_paths
 from ingressctl.api.kserve import route_labels
-from ingressctl.api.records import Record
+from ingressctl.api.records import Record, replace
 from ingressctl.api.refs import Raw, Ref, kind_of, labels_of, ref_of
 from ingressctl.api.switches import Switch
 from ingressctl.core import findings
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source import annotation_errors
+from ingressctl.core.source.edit_harms import Harm, Severity
 from ingressctl.finding_codes import codes
 from ingressctl.reconcile.admission import (
     admission_review,
@@ -48,6 +49,8 @@ class Decision(Record):
     existing: tuple[Finding, ...] = ()
     """Violations that the stored object already has and that the update does not touch."""
     warnings: tuple[Finding, ...] = ()
+    risks: tuple[Finding, ...] = ()
+    """The warnings that also deserve an Event, because nobody reads a deployer's."""
 
 
 def apply_defaults(obj: Raw, old: Raw | None, reader: Reader, user: str = "") -> Raw:
@@ -60,7 +63,9 @@ def apply_defaults(obj: Raw, old: Raw | None, reader: Reader, user: str = "") ->
     return result.stored
 
 
-def review_object(obj: Raw, old: Raw | None, reader: Reader) -> Decision:
+def review_object(
+    obj: Raw, old: Raw | None, reader: Reader, *, is_deployer: bool = False
+) -> Decision:
     """Validate an object of a kind that a source admits, as it would be stored."""
     if exceeded := admission_review.check_limits(obj):
         is_untouched = old is not None and old.get("spec") == obj.get("spec")
@@ -80,9 +85,15 @@ def review_object(obj: Raw, old: Raw | None, reader: Reader) -> Decision:
     denied += _select_errors(ignored)
     warnings = (*_exclude((*mistakes, *ignored), denied), *result.warnings)
     violations = (*(violations or _find_spec_errors(result.stored, reader)), *denied)
+    risks: tuple[Finding, ...] = ()
     if not result.rejections:
-        withdrawals, unenforced = enforcement.review(result.stored, old, reader)
-        violations += withdrawals
+        refusals, unenforced = enforcement.review(result.stored, old, reader)
+        if is_deployer:  # a withdrawn route leaks nothing
+            risks = tuple(
+                item for item in refusals if item.code == codes.ANNOTATION_WITHDRAWS_ROUTE
+            )
+        violations += _exclude(refusals, risks)
+        warnings += risks
         warnings += (*unenforced, *_check_references(result.stored, reader))
         warnings += _check_write(result.stored, old, reader)
     if old is None:
@@ -93,17 +104,32 @@ def review_object(obj: Raw, old: Raw | None, reader: Reader) -> Decision:
     existing = tuple(_select_existing(candidates, result.stored, known))
     if errors := _exclude(violations, existing):
         return Decision(errors, existing, warnings)
-    refusals = review_edit(result.stored, old, reader)
-    return Decision(refusals, existing, () if refusals else warnings)  # a warning would repeat it
+    return _add_harms(
+        Decision((), existing, warnings, risks), result.stored, old, reader, is_deployer
+    )
 
 
-def review_edit(obj: Raw, old: Raw, reader: Reader) -> tuple[Finding, ...]:
-    """Return the errors for an edit between two valid versions that is known to do harm."""
+def find_harms(obj: Raw, old: Raw, reader: Reader) -> tuple[Harm, ...]:
+    """Return the harms of an edit between two valid versions."""
     source = registry.find_source(obj)
-    review = source and source.admission.review_edit
-    if not review or admission_review.check_limits(old):  # reading it would be unbounded work
+    find = source and source.admission.find_harms
+    if not find or admission_review.check_limits(old):  # reading it would be unbounded work
         return ()
-    return tuple(review(obj, old, reader))
+    return tuple(find(obj, old, reader, reader))
+
+
+def _add_harms(
+    decision: Decision, obj: Raw, old: Raw, reader: Reader, is_deployer: bool
+) -> Decision:
+    """Deny an edit for the harms that refuse its writer, or else warn of all of them."""
+    harms = find_harms(obj, old, reader)
+    if refused := [harm for harm in harms if harm.is_refused(is_deployer=is_deployer)]:
+        return Decision(tuple(harm.to_refusal() for harm in refused), decision.existing)
+    risks = (harm.finding for harm in harms if harm.severity is Severity.RISK)
+    warnings = (*decision.warnings, *(harm.finding for harm in harms))
+    return replace(
+        decision, warnings=tuple(dict.fromkeys(warnings)), risks=(*decision.risks, *risks)
+    )
 
 
 def hold_revisions(obj: Raw, old: Raw | None, reader: Reader) -> tuple[Raw, Decision]:
@@ -115,13 +141,17 @@ def hold_revisions(obj: Raw, old: Raw | None, reader: Reader) -> tuple[Raw, Deci
     return stored, Decision(warnings=warnings)
 
 
-def review_rollout(obj: Raw, old: Raw | None, reader: Reader) -> Decision:
+def review_rollout(
+    obj: Raw, old: Raw | None, reader: Reader, *, is_deployer: bool = False
+) -> Decision:
     """Validate only what a rollout plan depends on. KServe's webhook validates the rest."""
     exceeded, source = admission_review.check_limits(obj), registry.find_source(obj)
-    if source is not None and source.admission.rollouts is not None:
-        errors = exceeded or tuple(source.admission.rollouts.review(obj, old, reader))
-        return Decision(errors, warnings=() if errors else _check_write(obj, old, reader))
-    return Decision()
+    if source is None or source.admission.rollouts is None:
+        return Decision()
+    if errors := exceeded or tuple(source.admission.rollouts.review(obj, old, reader)):
+        return Decision(errors)
+    decision = Decision(warnings=_check_write(obj, old, reader))
+    return _add_harms(decision, obj, old, reader, is_deployer) if old else decision
 
 
 def hold_traffic(obj: Raw, old: Raw, reader: Reader) -> Raw:
@@ -141,7 +171,7 @@ def list_references(obj: Raw, old: Raw | None, reader: Reader) -> list[Ref]:
     if source.inputs.refers_to_sources:
         _check_references(obj, reader)
     if old is not None:
-        review_edit(obj, old, reader)
+        find_harms(obj, old, reader)
     return [
         Ref(*lookup.key)
         for lookup in reader.lookups

@@ -69,12 +69,16 @@ from ingressctl.sources.kserve.pods import ca_bundle, names
 if TYPE_CHECKING:
     from ingressctl.sources.kserve.canary_edits import actions as canary_actions
     from ingressctl.sources.kserve.common import additional_hosts, model_host_route
+    from ingressctl.sources.kserve.edit_rules import rules as edit_rules
     from ingressctl.sources.kserve.inferencegraph import claims as graph_claims
     from ingressctl.sources.kserve.inferencegraph import privacy as graph_privacy
     from ingressctl.sources.kserve.inferencegraph import reconcile as graph_reconcile
-    from ingressctl.sources.kserve.inferenceservice import last_applied, stock_servers
+    from ingressctl.sources.kserve.inferenceservice import (
+        edit_identity,
+        last_applied,
+        stock_servers,
+    )
     from ingressctl.sources.kserve.pods import mutator, pod_health
-    from ingressctl.sources.kserve.refusals import rules as refusals
     from ingressctl.sources.kserve.rollouts import served_state
     from ingressctl.sources.kserve.rollouts.pinned_routes import admission as rollout_admission
     from ingressctl.sources.kserve.rollouts.pinned_routes import prediction
@@ -85,11 +89,12 @@ else:
     graph_claims = DeferredModule("ingressctl.sources.kserve.inferencegraph.claims")
     graph_privacy = DeferredModule("ingressctl.sources.kserve.inferencegraph.privacy")
     graph_reconcile = DeferredModule("ingressctl.sources.kserve.inferencegraph.reconcile")
+    edit_identity = DeferredModule("ingressctl.sources.kserve.inferenceservice.edit_identity")
     last_applied = DeferredModule("ingressctl.sources.kserve.inferenceservice.last_applied")
     stock_servers = DeferredModule("ingressctl.sources.kserve.inferenceservice.stock_servers")
     rollout_admission = DeferredModule("ingressctl.sources.kserve.rollouts.pinned_routes.admission")
     prediction = DeferredModule("ingressctl.sources.kserve.rollouts.pinned_routes.prediction")
-    refusals = DeferredModule("ingressctl.sources.kserve.refusals.rules")
+    edit_rules = DeferredModule("ingressctl.sources.kserve.edit_rules.rules")
     served_state = DeferredModule("ingressctl.sources.kserve.rollouts.served_state")
     pod_health = DeferredModule("ingressctl.sources.kserve.pods.pod_health")
     mutator = DeferredModule("ingressctl.sources.kserve.pods.mutator")
@@ -265,7 +270,9 @@ INFERENCE_SERVICE = Source(
         check_visibility=visibility.check_service,
         check_references=access.check_references,
         check_write=rollouts.check_write,
-        review_edit=refusals.review,
+        find_harms=edit_rules.find_harms,
+        is_return=edit_rules.is_return,
+        identify_spec=edit_identity.identify_spec,
         hold_traffic=knative_traffic.hold_kserve_update,
         check_configuration=configuration.check_kserve_config,
     ),

@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 from ingressctl.api.annotations import keys
-from ingressctl.api.formats.mappings import get_mapping, omit_keys
+from ingressctl.api.formats import urls
+from ingressctl.api.formats.mappings import get_mapping, get_text, omit_keys
 from ingressctl.api.kserve import inferenceservices
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, annotations_of, ref_of
@@ -12,12 +13,27 @@ from ingressctl.core.kinds import INFERENCE_GRAPH, SERVICE
 from ingressctl.core.source import cluster_local
 from ingressctl.plan.traffic.model import TrafficChange
 from ingressctl.plan.traffic.routing_state import RoutingState
+from ingressctl.sources import registry
 
 
 def is_routine(change: TrafficChange, before: RoutingState, after: RoutingState) -> bool:
     """Return whether a change is a normal part of a release, or the purpose of a label."""
-    tests = (_ends_canary, _refuses_ignored_tag, _is_requested)
+    tests = (_ends_canary, _refuses_ignored_tag, _is_requested, _is_reverted)
     return any(test(change, before, after) for test in tests)
+
+
+def _is_reverted(change: TrafficChange, before: RoutingState, after: RoutingState) -> bool:
+    """Return whether a lost host is that of a component which came with a reverted version."""
+    old, new = before.reader.get(change.owner), after.reader.get(change.owner)
+    source = registry.BY_KIND.get(change.owner.group_kind)
+    is_return = source and source.admission.is_return
+    if not (change.kind == "lost" and change.before and old and new and is_return):
+        return False
+    if change.host == urls.get_host(get_text(old, "status", "url")):
+        return False
+    found = (backends.identify(ref, after.reader) for ref in change.before.services)
+    is_gone = all(item is None or item.role == "former" for item in found)
+    return is_gone and is_return(new, old, after.reader)
 
 
 def _is_requested(change: TrafficChange, before: RoutingState, after: RoutingState) -> bool:

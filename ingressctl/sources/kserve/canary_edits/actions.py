@@ -14,7 +14,7 @@ from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.canary_edits import CanaryError, Edit, Request
 from ingressctl.sources.kserve.canary_edits import knative_mode, standard_mode
 from ingressctl.sources.kserve.common import configuration, deployment_modes, release_gaps
-from ingressctl.sources.kserve.refusals import rules
+from ingressctl.sources.kserve.edit_rules import rules
 
 
 def apply(obj: Raw, request: Request, *, stored: Raw, reader: Reader) -> Edit:

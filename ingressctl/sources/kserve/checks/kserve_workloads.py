@@ -1,4 +1,4 @@
-"""Check for workloads that KServe deletes too early, leaves behind or fails to update."""
+"""Check for workloads that KServe leaves behind or fails to update."""
 
 from __future__ import annotations
 
@@ -23,9 +23,7 @@ from ingressctl.sources.kserve.inferenceservice import views
 
 if TYPE_CHECKING:
     from ingressctl.sources.kserve.inferencegraph import graph_json
-    from ingressctl.sources.kserve.refusals import workload_edits
 else:
-    workload_edits = DeferredModule("ingressctl.sources.kserve.refusals.workload_edits")
     graph_json = DeferredModule("ingressctl.sources.kserve.inferencegraph.graph_json")
 
 
@@ -37,10 +35,6 @@ def check(context: KServeContext) -> Iterator[Finding]:
             yield from _check_leftovers(service, context)
         if service.stopped:
             continue
-        if not controller.workloads.hands_over_traffic and context.get_mode(service) == "Standard":
-            before = _find_previous(service, context)
-            if before is not service and not before.stopped:
-                yield from workload_edits.find_rename_losses(before, service, context.reader)
         if not controller.routes.updates_graph_routers:
             yield from _check_routers(_find_previous(service, context), service, context)
 

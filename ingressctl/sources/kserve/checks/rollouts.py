@@ -1,4 +1,4 @@
-"""Report rolled-back models, and the edits that a rollout plan does not cover."""
+"""Report rolled-back models, and the plans that cannot run."""
 
 from __future__ import annotations
 
@@ -12,7 +12,6 @@ from ingressctl.core.deferred import DeferredModule
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader
 from ingressctl.finding_codes import codes
-from ingressctl.sources.kserve import admission
 from ingressctl.sources.kserve.checks.context import KServeContext
 from ingressctl.sources.kserve.rollouts import target
 
@@ -20,33 +19,29 @@ if TYPE_CHECKING:
     from ingressctl.sources.kserve.checks import (
         canary_sizes,
         grpc_gates,
-        rollout_edits,
-        rollout_outages,
+        plan_obstacles,
         rollout_results,
     )
+    from ingressctl.sources.kserve.edit_rules import rollout_outages
 else:
     canary_sizes = DeferredModule("ingressctl.sources.kserve.checks.canary_sizes")
     grpc_gates = DeferredModule("ingressctl.sources.kserve.checks.grpc_gates")
-    rollout_edits = DeferredModule("ingressctl.sources.kserve.checks.rollout_edits")
-    rollout_outages = DeferredModule("ingressctl.sources.kserve.checks.rollout_outages")
+    plan_obstacles = DeferredModule("ingressctl.sources.kserve.checks.plan_obstacles")
+    rollout_outages = DeferredModule("ingressctl.sources.kserve.edit_rules.rollout_outages")
     rollout_results = DeferredModule("ingressctl.sources.kserve.checks.rollout_results")
 
-_review = rollout_edits.review  # named here, so that the webhook loads it at startup
+_review = plan_obstacles.review  # named here, so that the webhook loads it at startup
 
 
 def check(context: KServeContext) -> Iterator[Finding]:
-    """Check each service that has a rollout, or had one before the change."""
+    """Check each service that has a plan, or the state of one."""
     previous = context.base.previous
     for service in context.services:
         obj = context.simulation.start.get(service.ref)
-        old = previous.get(service.ref) if previous else None
-        if obj is None or not _has_rollout(obj, old):
+        if obj is None or not rollouts.has_plan_or_state(obj):
             continue
-        if old and old is not context.base.get(service.ref):
-            old = {**_apply_defaults(old, context), "status": obj.get("status") or {}}
-            yield from rollout_edits.check(_apply_defaults(obj, context), old, context.reader)
         yield from _check_stored_plan(service, context)
-        yield from rollout_edits.check_surroundings(obj, context.reader, previous)
+        yield from plan_obstacles.check_surroundings(obj, context.reader, previous)
         yield from grpc_gates.check(service, context)
         yield from canary_sizes.check_surge(obj, context.reader)
         yield from canary_sizes.check_wait(obj, context.simulation.now)
@@ -70,17 +65,4 @@ def _check_stored_plan(service: InferenceService, context: KServeContext) -> Ite
 
 def check_write(obj: Raw, old: Raw | None, reader: Reader) -> Iterable[Finding]:
     """Return the webhook's warnings for a create or an update."""
-    return _review(obj, old, reader) if _has_rollout(obj, old) else ()
-
-
-def _has_rollout(obj: Raw, old: Raw | None) -> bool:
-    """Return whether either version has a plan, or a canary was taken to 100% by hand."""
-    if rollouts.has_plan_or_state(obj):
-        return True
-    return bool(old and (rollouts.has_plan_or_state(old) or target.find_full_canary(old)))
-
-
-def _apply_defaults(obj: Raw, context: KServeContext) -> Raw:
-    """A file lacks the defaults, and so does a cluster without the webhook."""
-    admitted = admission.admit(obj, old=None, snapshot=context.base, settings=context.settings)
-    return admitted.stored if admitted else obj
+    return _review(obj, old, reader) if rollouts.has_plan_or_state(obj) else ()

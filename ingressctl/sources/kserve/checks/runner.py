@@ -16,6 +16,7 @@ from ingressctl.sources.kserve.checks import (
     comparisons,
     configuration,
     container_ports,
+    edits,
     gateway_settings,
     graphs,
     handover,
@@ -37,7 +38,6 @@ from ingressctl.sources.kserve.checks import (
     tags,
     tenants,
     timeouts,
-    transitions,
     visibility,
 )
 from ingressctl.sources.kserve.checks.context import extend_context
@@ -57,7 +57,7 @@ _CHECKS = (
     in_cluster_split.check,
     timeouts.check,
     images.check,
-    transitions.check,
+    edits.check,
     kserve_extensions.check,
     kserve_release.check,
     kserve_workloads.check,

@@ -57,14 +57,17 @@ from ingressctl.sources.kserve.inferenceservice.views import DISABLE_AUTO_UPDATE
 
 if TYPE_CHECKING:
     from ingressctl.sources.kserve.rollouts import phase as rollout_phase
+    from ingressctl.sources.kserve.rollouts import served_specs
     from ingressctl.sources.kserve.rollouts.pinned_routes import phase as kserve_rollout_phase
 else:
     kserve_rollout_phase = DeferredModule("ingressctl.sources.kserve.rollouts.pinned_routes.phase")
     rollout_phase = DeferredModule("ingressctl.sources.kserve.rollouts.phase")
+    served_specs = DeferredModule("ingressctl.sources.kserve.rollouts.served_specs")
 
 # Named here, so that a server loads them at startup.
 _reconcile_rollout = rollout_phase.reconcile
 _add_kserve_rollout = kserve_rollout_phase.reconcile
+_record_served_spec = served_specs.record
 
 
 def reconcile(obj: Raw, *, reader: Reader, now: datetime) -> Outcome:
@@ -75,8 +78,8 @@ def reconcile(obj: Raw, *, reader: Reader, now: datetime) -> Outcome:
     else:
         outcome = _add_records(obj, _validate_and_build(obj, reader, now), reader)
     if settings.controller.drives_revisions and rollouts.has_plan_or_state(obj):
-        return _add_kserve_rollout(obj, outcome, reader, now)
-    return outcome
+        outcome = _add_kserve_rollout(obj, outcome, reader, now)
+    return _record_served_spec(obj, outcome, reader) if reader.snapshot.is_live else outcome
 
 
 def _add_records(obj: Raw, outcome: Outcome, reader: Reader) -> Outcome:

@@ -9,7 +9,7 @@ from typing import Any
 from ingressctl.api.kserve.configmaps import IngressConfig
 from ingressctl.api.kserve.inferenceservices import InferenceService
 from ingressctl.api.refs import Kind, Raw, Ref
-from ingressctl.core.kinds import DEPLOYMENT
+from ingressctl.core.kinds import CONFIG_MAP, DEPLOYMENT
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.values import Value
 from ingressctl.sources.kserve.common import configuration
@@ -35,6 +35,12 @@ class ServiceScope(Value, frozen=True):
     def is_standard(self) -> bool:
         """Whether components run as Deployments instead of Knative Services."""
         return self.mode == "Standard"
+
+    @property
+    def has_config(self) -> bool:
+        """Whether KServe's ConfigMap is known. Files often lack it, and get its defaults."""
+        namespace = self.reader.settings.config_namespace
+        return self.reader.exists(Ref(*CONFIG_MAP, namespace, configuration.NAME))
 
     def load_ingress(self) -> IngressConfig:
         """Return the `ingress` configuration. Raises ConfigError."""

@@ -14,7 +14,7 @@ from ingressctl.core.status import workload_progress
 from ingressctl.finding_codes import codes
 from ingressctl.rollouts.verdicts import History
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
-from ingressctl.sources.kserve.rollouts import aborts, model_identity, storage
+from ingressctl.sources.kserve.rollouts import aborts, model_identity, served_specs, storage
 
 
 def load_history(scope: ServiceScope, plan: Plan) -> History:
@@ -23,6 +23,9 @@ def load_history(scope: ServiceScope, plan: Plan) -> History:
     is_new = record is None
     progress, record = aborts.restore(progress, record or ModelRecord())
     is_first = not record.accepted
+    if is_new:
+        component = "predictor" if scope.is_standard else plan.component
+        record = record.accept_all(served_specs.list_accepted(scope, component))
     record = record.add_result(progress)
     stable = model_identity.identify_component(scope, "predictor") if scope.is_standard else ""
     record = record.complete(stable, _iter_canaries(scope, plan))
@@ -35,7 +38,8 @@ def load_history(scope: ServiceScope, plan: Plan) -> History:
     if stable and not record.accepted and not _has_served(scope):
         return History(progress, record)  # the first model may be corrected until it starts
     # Accepting the stable model again keeps later canaries from pushing it out of the record.
-    is_known = is_first or stable in record.accepted
+    is_reverted = scope.service.ref in scope.reader.settings.reverted  # files have no record of it
+    is_known = is_first or is_reverted or stable in record.accepted
     if stable and (is_known or _is_promotion(scope, progress, stable)):
         record = record.accept(stable)
     return History(progress, record, stable)

@@ -1,4 +1,4 @@
-"""Refuse the edits of a service that would release a model which no pin can hold back."""
+"""Validate the plan of a service whose Route is pinned, and keep the fields of its hold."""
 
 from __future__ import annotations
 
@@ -6,20 +6,20 @@ from collections.abc import Iterator
 
 from ingressctl.api import backups
 from ingressctl.api.formats.mappings import get_mapping
-from ingressctl.api.kserve import model_records, rollout_holds, rollout_pins, rollouts
+from ingressctl.api.kserve import rollout_holds, rollouts
 from ingressctl.api.kserve.inferenceservices import STOP_ANNOTATION
 from ingressctl.api.kserve.rollout_holds import PERCENT_FIELD
-from ingressctl.api.refs import Raw, format_annotation_path, ref_of
+from ingressctl.api.kserve.rollouts import PLAN_ANNOTATION
+from ingressctl.api.refs import Raw, annotations_of, format_annotation_path, ref_of
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader
 from ingressctl.finding_codes import codes
-from ingressctl.sources.kserve.inferenceservice import edit_consent
 from ingressctl.sources.kserve.inferenceservice.podspec import model_fields
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
 from ingressctl.sources.kserve.inferenceservice.views import DISABLE_AUTO_UPDATE
 from ingressctl.sources.kserve.rollouts import model_identity, scopes, target
 
-_SKIP_REMEDY = "add skip: REASON to the plan to accept the model unchecked"
+_ENDS_A_PIN = (PLAN_ANNOTATION, STOP_ANNOTATION)
 
 
 def mutate(obj: Raw, old: Raw | None, reader: Reader) -> tuple[Raw, tuple[Finding, ...]]:
@@ -35,32 +35,27 @@ def mutate(obj: Raw, old: Raw | None, reader: Reader) -> tuple[Raw, tuple[Findin
             before.service.raw,
             held,
             is_planned=held == component,
-            is_same_model=_has_same_model(before, after, held),
+            is_same_model=has_same_model(before, after, held),
         )
     return obj, warnings
 
 
 def review(obj: Raw, old: Raw | None, reader: Reader) -> Iterator[Finding]:
-    """Yield the errors for which a create or an update of a service with a plan is refused."""
+    """Yield the error of a plan that is invalid, or that a write could end unnoticed."""
     before, after = _build_scopes(obj, old, reader)
     if after is None:
-        problem = "the service or KServe's configuration cannot be read"
-        remedy = "run ingressctl check to find the invalid field"
-        yield Finding.of(codes.EDIT_REFUSED, ref_of(obj), problem=problem, remedy=remedy)
+        # The pin holds any model back, and the same commit may repair the configuration.
+        if old and any(_get_value(obj, key) != _get_value(old, key) for key in _ENDS_A_PIN):
+            problem = "the service or KServe's configuration cannot be read"
+            remedy = "run ingressctl check to find the invalid field"
+            yield Finding.of(codes.EDIT_REFUSED, ref_of(obj), problem=problem, remedy=remedy)
         return
-    is_plan_new = before is None or _get_plan_text(before) != _get_plan_text(after)
-    errors = target.find_errors(after.service, after.mode)
-    held, component = before and scopes.find_component(before), scopes.find_component(after)
-    if errors and (is_plan_new or held):
-        yield Finding.of_error(codes.REJECTED_AT_ADMISSION, ref_of(obj), errors[0])
-        return
-    if not (old and before):
-        return
-    harms = (
-        *(_check_exit(before, after, held, is_kept=held == component) if held else ()),
-        *(_check_new_model(before, after, component) if component else ()),
+    is_plan_new = before is None or _get_value(obj, PLAN_ANNOTATION) != _get_value(
+        before.service.raw, PLAN_ANNOTATION
     )
-    yield from edit_consent.refuse(harms, obj, old)
+    errors = target.find_errors(after.service, after.mode)
+    if errors and (is_plan_new or (before and scopes.find_component(before))):
+        yield Finding.of_error(codes.REJECTED_AT_ADMISSION, ref_of(obj), errors[0])
 
 
 def _build_scopes(
@@ -71,21 +66,12 @@ def _build_scopes(
     return scopes.build(old, reader) if old else None, scopes.build(updated, reader)
 
 
-def _get_plan_text(scope: ServiceScope) -> str:
-    return scope.service.annotations.get(rollouts.PLAN_ANNOTATION, "")
+def _get_value(obj: Raw, annotation: str) -> str:
+    return annotations_of(obj).get(annotation, "")
 
 
-def _get_skip(scope: ServiceScope) -> str:
-    plan = rollouts.read_plan(scope.service.raw)
-    return plan.skip if plan else ""
-
-
-def _is_skipped(before: ServiceScope, after: ServiceScope) -> bool:
-    record = model_records.parse(get_mapping(before.service.status, "annotations"))
-    return _get_skip(after) not in ("", _get_skip(before), *(record.skips if record else ()))
-
-
-def _has_same_model(before: ServiceScope, after: ServiceScope, component: str) -> bool:
+def has_same_model(before: ServiceScope, after: ServiceScope, component: str) -> bool:
+    """Return whether an edit keeps a component's model, even if its runtime is unknown."""
     old, new = (model_identity.identify_component(scope, component) for scope in (before, after))
     if old and new:
         return old == new
@@ -127,74 +113,3 @@ def _check_effect(
             reason="KServe 0.16 and later apply no edit to a ready service with this annotation",
             remedy="remove the annotation; the plan also holds back the edits of a runtime",
         )
-
-
-def _check_exit(
-    before: ServiceScope, after: ServiceScope, component: str, *, is_kept: bool
-) -> Iterator[Finding]:
-    """Refuse to stop the service or to remove its plan, unless the spec's model is accepted."""
-    old, obj = before.service.raw, after.service.raw
-    if not after.get_component_spec(component):
-        return  # no request reaches a component that was removed
-    if not is_kept and _is_reverted(before, after, component):
-        return  # the pin stays until that model's revision is ready
-    if not is_kept:
-        path, action = rollouts.PLAN_PATH, "removing the plan"
-    elif after.service.stopped and not (before.service.stopped or _is_skipped(before, after)):
-        path = format_annotation_path(STOP_ANNOTATION)
-        action = "a stop deletes the stable revision, so resuming"
-    else:
-        return
-    has_stable = bool(rollout_pins.get_stable(old, component))
-    if not rollout_pins.is_releasable(old, component):
-        remedy = "first let the rollout succeed, or revert the model and wait until it serves"
-    elif has_stable and not _has_same_model(before, after, component):
-        remedy = "change the model in a commit of its own"
-    else:
-        return
-    problem = f"{action} would give all traffic to a model of the {component} that is not accepted"
-    yield _report(obj, path, problem, f"{remedy}; or {_SKIP_REMEDY}")
-
-
-def _is_reverted(before: ServiceScope, after: ServiceScope, component: str) -> bool:
-    """Return whether an edit returns a pinned component to its last accepted model."""
-    record = model_records.parse(get_mapping(before.service.status, "annotations"))
-    old, new = (model_identity.hash_own_spec(scope, component) for scope in (before, after))
-    is_pinned = bool(rollout_pins.get_pinned(before.service.raw, component))
-    return is_pinned and record is not None and old != new == record.accepted_spec
-
-
-def _check_new_model(
-    before: ServiceScope, after: ServiceScope, component: str
-) -> Iterator[Finding]:
-    """Refuse a model that could not be held back."""
-    had_plan = scopes.find_component(before) == component
-    if had_plan and _is_skipped(before, after):
-        return
-    if before.service.stopped and had_plan:
-        problem = "a stopped service has no stable revision, so a new model would get all traffic"
-        remedy = f"resume the service first, or {_SKIP_REMEDY}"
-    elif _is_unguarded(before, component):
-        problem = "the Route is not pinned yet, so this model could get all traffic unchecked"
-        remedy = "add the plan in a commit of its own"
-        if had_plan:
-            remedy = "try again once the ingressctl controller has reconciled the service"
-    else:
-        return
-    if not _has_same_model(before, after, component):
-        yield _report(after.service.raw, f"spec.{component}", problem, remedy)
-
-
-def _is_unguarded(scope: ServiceScope, component: str) -> bool:
-    """Return whether a revision serves, and neither a pin nor a hold keeps the next one back."""
-    obj = scope.service.raw
-    is_guarded = rollout_pins.get_pinned(obj, component) or rollout_holds.has_own_percent(
-        obj, component
-    )
-    return bool(scope.get_component_status(component).get("latestReadyRevision")) and not is_guarded
-
-
-def _report(obj: Raw, path: str, problem: str, remedy: str) -> Finding:
-    return Finding.of(
-        codes.MODEL_BYPASSES_PLAN, ref_of(obj), path=path, problem=problem, remedy=remedy
-    )

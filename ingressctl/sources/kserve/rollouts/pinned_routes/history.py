@@ -12,7 +12,7 @@ from ingressctl.api.refs import annotations_of
 from ingressctl.rollouts.verdicts import History
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
 from ingressctl.sources.kserve.inferenceservice.workloads.knative_traffic import LATEST
-from ingressctl.sources.kserve.rollouts import storage
+from ingressctl.sources.kserve.rollouts import served_specs, storage
 from ingressctl.sources.kserve.rollouts.knative import revision_state
 from ingressctl.sources.kserve.rollouts.pinned_routes.revisions import Component
 
@@ -33,7 +33,11 @@ def load(scope: ServiceScope, plan: Plan, canary: Component) -> tuple[History, O
     record = record.add_digest(canary.stable.model).add_digest(canary.latest.model)
 
     if not record.accepted and canary.stable.is_resolved:
-        record = record.accept(canary.stable.model)
+        earlier = served_specs.list_accepted(scope, canary.name)
+        record = record.accept_all((*earlier, canary.stable.model))
+    if canary.latest.name and canary.source in record.accepted:  # it had no Revision until now
+        others = tuple(model for model in record.accepted if model != canary.source)
+        record = replace(record, accepted=others).accept(canary.latest.model)
     if progress and (promoted := revision_state.read(scope, progress.next_stable).model):
         record = record.accept(promoted)
     if plan.skip and plan.skip not in record.skips:

@@ -57,7 +57,7 @@ def admit(obj: Raw, old: Raw | None, reader: Reader) -> tuple[Raw, tuple[Finding
     if kind_of(obj) != inferenceservices.KIND or not has_plan:
         return obj, ()
     if old and not old.get("status"):  # a manifest, whose simulated history the input has
-        old = _assume_seen({**old, "status": get_mapping(obj, "status")})
+        old = assume_seen({**old, "status": get_mapping(obj, "status")})
     held, warnings = admission.mutate(obj, old, reader)
     if errors := tuple(admission.review(held, old, reader)):
         return obj, errors
@@ -72,7 +72,7 @@ def admit(obj: Raw, old: Raw | None, reader: Reader) -> tuple[Raw, tuple[Finding
     if not (stored and stored.kserve and stored.canary == name):
         seen = Observed(edit=rollout_pins.identify_edit(old), keeps_prev=_has_prev(old, name))
         obj = _store(obj, _observe(before, _adopt(old, name, rollouts.read_plan(obj)), seen))
-    return _assume_seen(obj), warnings
+    return assume_seen(obj), warnings
 
 
 def _has_prev(old: Raw, name: str) -> bool:
@@ -89,7 +89,7 @@ def _adopt(old: Raw, name: str, plan: Plan | None) -> Progress:
     return Progress(name, "Succeeded", 1, 1, FULL_PERCENT)
 
 
-def _assume_seen(obj: Raw) -> Raw:
+def assume_seen(obj: Raw) -> Raw:
     """Return the service once its Routes are pinned, and before its edit has a Revision."""
     progress = rollouts.read_progress(obj)
     if not (progress and (seen := progress.kserve)):

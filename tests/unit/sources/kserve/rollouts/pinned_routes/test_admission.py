@@ -10,6 +10,7 @@ from ingressctl.api.kserve import rollout_holds, rollouts
 from ingressctl.api.kserve.inferenceservices import STOP_ANNOTATION
 from ingressctl.api.kserve.rollouts import PLAN_ANNOTATION, Observed
 from ingressctl.api.records import replace
+from ingressctl.reconcile.admission import decisions
 from ingressctl.sources.kserve.inferenceservice.views import DISABLE_AUTO_UPDATE
 from ingressctl.sources.kserve.rollouts.pinned_routes import admission
 from tests.unit.sources.kserve.inferenceservice import builders
@@ -25,12 +26,16 @@ PLANNED = {PLAN_ANNOTATION: PLAN}
 STOPPED = {**PLANNED, STOP_ANNOTATION: "true"}
 
 
+def list_errors(obj, old, reader):
+    return decisions.review_rollout(obj, old, reader).errors
+
+
 def review(service, annotations, image):
     obj = copy.deepcopy(service.obj)
     obj["metadata"]["annotations"] = annotations
     obj["spec"]["predictor"]["containers"][0]["image"] = image
     reader = service.build_reader()
-    return [finding.code for finding in admission.review(obj, service.obj, reader)]
+    return [finding.code for finding in list_errors(obj, service.obj, reader)]
 
 
 @pytest.mark.parametrize("annotations", [STOPPED, {}], ids=["stop", "no plan"])
@@ -101,12 +106,12 @@ def build_reader():
             build(PLANNED | {"ingressctl.dev/weights": "external"}),
             "another controller",
         ),
-        (None, {**build(PLANNED), "spec": {"predictor": 1}}, "cannot be read"),
+        (build({}), {**build(PLANNED), "spec": {"predictor": 1}}, "cannot be read"),
     ],
 )
 def test_a_refusal_names_its_cause_or_its_remedy(old, new, text):
     admitted, _ = admission.mutate(new, old, build_reader())
-    (finding,) = admission.review(admitted, old, build_reader())
+    (finding,) = list_errors(admitted, old, build_reader())
     assert text in str(finding.args)
 
 
@@ -115,6 +120,9 @@ def test_a_refusal_names_its_cause_or_its_remedy(old, new, text):
     [
         pytest.param(None, build(PLANNED), id="a new service"),
         pytest.param(build(STOPPED), build(PLANNED), id="resuming"),
+        pytest.param(
+            build(PLANNED), {**build(PLANNED), "spec": {"predictor": 1}}, id="the pin stays"
+        ),
         pytest.param(build(STOPPED), build(SKIPPED, "v2"), id="resuming with a skip"),
         pytest.param(
             build({STOP_ANNOTATION: "true"}), build(PLANNED, "v2"), id="stopped without a plan"
@@ -129,7 +137,7 @@ def test_a_refusal_names_its_cause_or_its_remedy(old, new, text):
     ],
 )
 def test_an_edit_that_releases_nothing_is_admitted(old, new):
-    assert list(admission.review(new, old, build_reader())) == []
+    assert list(list_errors(new, old, build_reader())) == []
 
 
 @pytest.mark.parametrize(
@@ -139,7 +147,7 @@ def test_an_edit_that_releases_nothing_is_admitted(old, new):
 def test_without_a_runtime_the_spec_identifies_the_model(patch, codes):
     old = builders.service({"predictor": {"model": builders.model()}}, annotations=STOPPED)
     new = apply_merge_patch(old, {"spec": {"predictor": patch}})
-    assert [finding.code for finding in admission.review(new, old, build_reader())] == codes
+    assert [finding.code for finding in list_errors(new, old, build_reader())] == codes
 
 
 @pytest.mark.parametrize(
@@ -209,7 +217,7 @@ def test_an_unaccepted_component_may_be_removed_or_stay_stopped(annotations, pat
     service.commit("canary: transformer", transformer="t2")
     service.settle()
     service.annotate(annotations)
-    findings = admission.review(apply_merge_patch(service.obj, patch), service.obj, build_reader())
+    findings = list_errors(apply_merge_patch(service.obj, patch), service.obj, build_reader())
     assert [finding.code for finding in findings] == codes
 
 
@@ -225,7 +233,7 @@ def test_naming_the_selected_runtime_is_no_new_model():
     reader = builders.reads(
         [builders.config("Knative"), builders.runtime("sklearn", builders.SKLEARN)], SETTINGS
     )
-    assert list(admission.review(new, old, reader)) == []
+    assert list(list_errors(new, old, reader)) == []
 
 
 def test_a_hold_without_a_stamp_is_kept_too():

@@ -12,6 +12,7 @@ from ingressctl.api.kserve.rollout_pins import STABLE_FIELD
 from ingressctl.api.kserve.rollouts import MODELS_ANNOTATION, PLAN_ANNOTATION, Observed
 from ingressctl.api.records import replace
 from ingressctl.api.refs import annotations_of
+from ingressctl.reconcile.admission import decisions
 from ingressctl.sources.kserve.inferenceservice.views import DISABLE_AUTO_UPDATE
 from ingressctl.sources.kserve.rollouts.pinned_routes import prediction
 from tests.unit.sources.kserve.inferenceservice import builders
@@ -183,7 +184,6 @@ def admit(service, **patch):
 @pytest.mark.parametrize(
     ("patch", "codes"),
     [
-        ({"metadata": {"annotations": None}}, ["IC7215"]),
         ({"spec": {"predictor": {"canaryTrafficPercent": 10}}}, ["IC7216"]),
         ({"spec": {"predictor": {"canaryTrafficPercent": 10}}, "kind": "InferenceGraph"}, []),
         pytest.param(
@@ -233,7 +233,7 @@ def test_a_baseline_of_files_has_the_simulated_status(service):
     old = copy.deepcopy(omit_keys(service.obj, "status"))
     service.edit(predictor="v2")
     service.annotate({PLAN_ANNOTATION: None})
-    _, (finding,) = prediction.admit(service.obj, old, service.build_reader())
+    (finding,) = decisions.review_rollout(service.obj, old, service.build_reader()).errors
     assert "a commit of its own" in dict(finding.args)["remedy"]
 
 

@@ -1,72 +1,37 @@
-"""Warn of edits that bypass a rollout plan, or that have no effect because of the plan.
-
-`preview` calls `check`, and the admission webhook calls `review`.
-"""
+"""The rules for edits that a rollout plan does not cover, or that it leaves without effect."""
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterator
 
 from ingressctl.api.formats.mappings import omit_keys
 from ingressctl.api.kserve import rollouts
 from ingressctl.api.kserve.rollout_plans import Plan
-from ingressctl.api.kserve.rollouts import PLAN_ANNOTATION, PLAN_PATH, Progress
+from ingressctl.api.kserve.rollouts import PLAN_PATH, Progress
 from ingressctl.api.records import replace
-from ingressctl.api.refs import Raw, annotations_of
 from ingressctl.core.results.outcome import Finding
-from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.finding_codes import codes
-from ingressctl.sources.kserve.checks import (
-    component_pairs,
-    config_edits,
-    plan_copies,
-    rollout_outages,
-)
+from ingressctl.sources.kserve.edit_rules import component_pairs, plan_edits, rollout_outages
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
 from ingressctl.sources.kserve.inferenceservice.status import revisions
 from ingressctl.sources.kserve.inferenceservice.workloads import canaries
-from ingressctl.sources.kserve.refusals import plan_edits, rules
 from ingressctl.sources.kserve.rollouts import (
     acceptance,
-    gate_metrics,
     model_identity,
     obstacles,
-    scopes,
     target,
 )
 
 
-def review(obj: Raw, old: Raw | None, reader: Reader) -> Iterator[Finding]:
-    """Yield the webhook's warnings: the plan's obstacles, and the findings of `check`."""
-    obj = {**obj, "status": (old or {}).get("status") or {}}
-    scope, plan = rules.build_scope(obj, reader), rollouts.read_plan(obj)
-    if scope and plan:
-        blocked = obstacles.check_transformer(scope) if scope.service.canaries else None
-        ignored = obstacles.check_controller(scope)
-        yield from filter(None, (ignored or blocked,))
-        if not ignored:
-            yield from _check_gates(scope, plan)
-            yield from _check_obstacles(scope)
-            yield from () if old else plan_copies.check(scope)
-        yield from acceptance.check(scope, acceptance.load_history(scope, plan), None)
-    if old:
-        yield from check(obj, old, reader)
-
-
-def check(obj: Raw, old: Raw, reader: Reader) -> Iterator[Finding]:
-    """Compare an edited service with the stored one. Both need defaults and the stored status."""
-    before, after = rules.build_scope(old, reader), rules.build_scope(obj, reader)
-    if not (before and after) or obstacles.check_controller(after):
+def check(before: ServiceScope, after: ServiceScope) -> Iterator[Finding]:
+    """Report what an edit does to a plan, or to a canary that was taken to 100% by hand."""
+    if obstacles.check_controller(after):
         return
-    yield from plan_copies.check_edit(before, after)
-    plan = rollouts.read_plan(obj)
+    old, plan = before.service.raw, rollouts.read_plan(after.service.raw)
     if plan:
         yield from _check_skip(before, after, plan)
         yield from _check_other_components(before, after, plan)
         yield from rollout_outages.check_edit(before, after, plan)
-    else:
-        yield from plan_edits.check_predictor(before, after)
-    yield from plan_edits.check_release(before, after)
     if progress := rollouts.read_progress(old):
         yield from _check_canary(before, after, plan, progress)
         yield from _check_overload(before, after, progress)
@@ -137,34 +102,6 @@ def _check_promotion(
         yield Finding.of(codes.PROMOTION_LACKS_ROOM, ref, path="spec.predictor", canary=canary)
 
 
-def check_surroundings(obj: Raw, reader: Reader, previous: Snapshot | None) -> Iterator[Finding]:
-    """Report what undermines a plan from outside. `previous` is the state before a change."""
-    scope = rules.build_scope(obj, reader) if rollouts.read_plan(obj) else None
-    if scope is None or obstacles.check_controller(scope):
-        return
-    old = previous.get(scope.service.ref) if previous else None
-    yield from _check_obstacles(scope)
-    if old is None or PLAN_ANNOTATION in annotations_of(old):  # adding it gets a warning instead
-        yield from plan_copies.check(scope)
-    if previous and old and (running := scopes.build(old, reader)):
-        yield from config_edits.check(running, previous, reader.snapshot)
-
-
-def _check_obstacles(scope: ServiceScope) -> Iterator[Finding]:
-    checks = (obstacles.check_auto_update, obstacles.check_workers, obstacles.check_gangs)
-    return filter(None, (check(scope) for check in checks))
-
-
-def _check_gates(scope: ServiceScope, plan: Plan) -> Iterable[Finding]:
-    """Report gates that cannot get metrics.
-
-    Gates that only might lack metrics are not reported, because the controller has not yet
-    written the routes of this edit, and those routes may provide the metrics.
-    """
-    found, obstacle = gate_metrics.check(scope, plan, plan.component)
-    return found if obstacle else ()
-
-
 def _identify_in_spec(scope: ServiceScope, progress: Progress) -> str:
     """Return the identity that a spec with the rollout's model has."""
     if progress.kserve:  # `model` is that of a Revision
@@ -196,7 +133,8 @@ def _is_accepted(scope: ServiceScope, plan: Plan, model: str) -> bool:
 def _check_skip(before: ServiceScope, after: ServiceScope, plan: Plan) -> Iterator[Finding]:
     if _is_skipped(before, plan):
         remedy = "none is needed for an urgent fix; the next model is checked again"
-        yield _report_bypass(after, PLAN_PATH, "the plan has a new value of skip", remedy)
+        finding = plan_edits.report(after, PLAN_PATH, "the plan has a new value of skip", remedy)
+        yield finding.lower_if(True)  # the value is the owner's consent
 
 
 def _check_other_components(
@@ -219,7 +157,7 @@ def _check_other_components(
         if old != new:
             problem = f"the {name} changes, and the plan does not control it"
             remedy = "test this change before you apply it"
-            finding = _report_bypass(after, f"spec.{name}", problem, remedy)
+            finding = plan_edits.report(after, f"spec.{name}", problem, remedy)
             yield finding.lower_if(name != "predictor")
 
 
@@ -233,7 +171,7 @@ def _check_release(after: ServiceScope, progress: Progress) -> Iterator[Finding]
             "rolled back, which files do not show"
         )
         remedy = "keep the plan, or revert the model in the same change"
-        yield _report_bypass(after, "metadata.annotations", problem, remedy)
+        yield plan_edits.report(after, "metadata.annotations", problem, remedy)
 
 
 def _check_rejected(
@@ -289,8 +227,3 @@ def _check_return(
         condition="" if is_certain else "if its rollout has succeeded, ",
         canary=canary,
     ).lower_if(not is_certain)
-
-
-def _report_bypass(scope: ServiceScope, path: str, problem: str, remedy: str) -> Finding:
-    ref = scope.service.ref
-    return Finding.of(codes.MODEL_BYPASSES_PLAN, ref, path=path, problem=problem, remedy=remedy)

@@ -7,8 +7,6 @@ from collections.abc import Iterator
 from ingressctl.api.kserve import configmaps
 from ingressctl.api.kserve.releases import Feature
 from ingressctl.api.kserve.rollouts import PLAN_ANNOTATION, PLAN_PATH
-from ingressctl.api.refs import Ref
-from ingressctl.core.kinds import CONFIG_MAP
 from ingressctl.core.results.outcome import Finding
 from ingressctl.finding_codes import codes
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
@@ -32,7 +30,7 @@ def check_edit(before: ServiceScope, after: ServiceScope) -> Iterator[Finding]:
 
 def check(scope: ServiceScope) -> Iterator[Finding]:
     """Announce that cost before a plan is edited, if KServe's configuration is known."""
-    if _is_copied(scope) and _has_config(scope):
+    if _is_copied(scope) and scope.has_config:
         yield _report(scope, "each edit of the plan replaces the pods").lower_if(True)
 
 
@@ -44,11 +42,6 @@ def _is_copied(scope: ServiceScope) -> bool:
     return not (controller.workloads.keeps_plan_off_pods or is_listed or scope.service.stopped)
 
 
-def _has_config(scope: ServiceScope) -> bool:
-    namespace = scope.reader.settings.config_namespace
-    return scope.reader.exists(Ref(*CONFIG_MAP, namespace, configmaps.NAME))
-
-
 def _report(scope: ServiceScope, effect: str) -> Finding:
     settings = scope.reader.settings
     remedy = (
@@ -58,7 +51,7 @@ def _report(scope: ServiceScope, effect: str) -> Finding:
     )
     if not settings.controller.has(Feature.METADATA_LISTS):
         remedy = f"upgrade KServe to {Feature.METADATA_LISTS.since} or later, and {remedy}"
-    elif not _has_config(scope):
+    elif not scope.has_config:
         remedy += "; if it is there, pass that ConfigMap with another -f"
     return Finding.of(
         codes.PLAN_REACHES_PODS, scope.service.ref, path=PLAN_PATH, effect=effect, remedy=remedy

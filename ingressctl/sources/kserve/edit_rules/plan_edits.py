@@ -3,28 +3,29 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from typing import TYPE_CHECKING
 
 from ingressctl.api.kserve import rollouts
 from ingressctl.api.kserve.rollout_plans import Plan
 from ingressctl.api.refs import uid_of
 from ingressctl.api.traffic import FULL_PERCENT
-from ingressctl.core.deferred import DeferredModule
 from ingressctl.core.results.outcome import Finding
+from ingressctl.core.source.edit_harms import Harm, Severity
 from ingressctl.core.status import conditions, workload_progress
 from ingressctl.finding_codes import codes
 from ingressctl.rollouts.verdicts import History
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
 from ingressctl.sources.kserve.inferenceservice.status import revisions
-from ingressctl.sources.kserve.rollouts import model_identity, obstacles, storage, target
+from ingressctl.sources.kserve.rollouts import (
+    acceptance,
+    model_identity,
+    obstacles,
+    served_specs,
+    storage,
+    target,
+)
 
-if TYPE_CHECKING:
-    from ingressctl.sources.kserve.rollouts import acceptance
-else:
-    acceptance = DeferredModule("ingressctl.sources.kserve.rollouts.acceptance")
 
-
-def check_predictor(before: ServiceScope, after: ServiceScope) -> Iterator[Finding]:
+def check_predictor(before: ServiceScope, after: ServiceScope) -> Iterator[Harm]:
     """Report an unaccepted model in a Standard-mode predictor, which no rollout can hold back."""
     plan = _read_plan(after) or _read_plan(before)
     if not (plan and after.is_standard and _has_new_predictor(before, after)):
@@ -37,7 +38,9 @@ def check_predictor(before: ServiceScope, after: ServiceScope) -> Iterator[Findi
     else:
         problem = "one change removes the plan and gives the predictor another model"
         remedy = "keep the plan; for an urgent fix, add skip: REASON to it"
-    yield _report(after, "spec.predictor", problem, remedy)
+    # A deployer may join the commit that adds a plan with the one that changed the model before.
+    severity = Severity.ESCAPE if _read_plan(before) else Severity.RISK
+    yield Harm(report(after, "spec.predictor", problem, remedy), severity)
 
 
 def _has_new_predictor(before: ServiceScope, after: ServiceScope) -> bool:
@@ -59,7 +62,8 @@ def _is_predictor_accepted(before: ServiceScope, after: ServiceScope, plan: Plan
     has_served = is_ready or not uid_of(before.service.raw)
     names = (canary.predictor.name or "" for canary in before.service.canaries)
     is_promoted = any(model_identity.identify_canary(before, name) == model for name in names)
-    return bool(plan.skip) or is_promoted or not has_served
+    has_returned = model in served_specs.list_accepted(after, "predictor")
+    return bool(plan.skip) or is_promoted or has_returned or not has_served
 
 
 def _may_be_returning(before: ServiceScope, plan: Plan) -> bool:
@@ -72,11 +76,11 @@ def _may_be_returning(before: ServiceScope, plan: Plan) -> bool:
     return is_updating and acceptance.load_history(before, plan).is_stable_unchecked
 
 
-def check_release(before: ServiceScope, after: ServiceScope) -> Iterator[Finding]:
+def check_release(before: ServiceScope, after: ServiceScope) -> Iterator[Harm]:
     """Report an unaccepted model that gains traffic because the plan no longer controls it."""
     plan, kept = _read_plan(before), _read_plan(after)
     is_pinned = after.reader.settings.controller.drives_revisions and not after.is_standard
-    if plan is None or is_pinned:  # `pinned_routes.admission` has the rules for a pin
+    if plan is None or is_pinned:  # `pin_edits` has the rules for a pin
         return
     canary = target.select_canary(before.service, before.mode, plan)
     if not canary or (kept and target.select_canary(after.service, after.mode, kept) == canary):
@@ -89,7 +93,7 @@ def check_release(before: ServiceScope, after: ServiceScope) -> Iterator[Finding
         remedy = (
             "keep the plan, put the accepted model back in the same change, or give this one 0%"
         )
-        yield _report(after, "metadata.annotations", problem, remedy)
+        yield Harm(report(after, "metadata.annotations", problem, remedy), Severity.ESCAPE)
 
 
 def _describe_unaccepted(
@@ -130,8 +134,7 @@ def _read_plan(scope: ServiceScope) -> Plan | None:
     return None if plan is None or obstacles.check_controller(scope) else plan
 
 
-def _report(scope: ServiceScope, path: str, problem: str, remedy: str) -> Finding:
+def report(scope: ServiceScope, path: str, problem: str, remedy: str) -> Finding:
+    """Return the finding for a model that gets traffic without its plan's checks."""
     ref = scope.service.ref
-    if not uid_of(scope.service.raw):
-        remedy += "; for a revert, compare with the cluster, which knows the accepted models"
     return Finding.of(codes.MODEL_BYPASSES_PLAN, ref, path=path, problem=problem, remedy=remedy)

@@ -76,6 +76,8 @@ class Pin(msgspec.Struct, frozen=True, omit_defaults=True, rename="camel"):
     """With `maxSurge: 0`, hashes of the spec that it had, and of the template predicted for it."""
     is_waiting: bool = False
     """Whether a transformer or explainer has a new model that does not serve yet."""
+    previous: str = ""
+    """The revision before the last promotion, while its pods run. An abort returns to it."""
 
 
 class Observed(msgspec.Struct, frozen=True, omit_defaults=True, rename="camel"):

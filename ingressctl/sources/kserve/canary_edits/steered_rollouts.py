@@ -6,9 +6,10 @@ webhook. So the edit is to the stored progress, and the controller then moves th
 
 from __future__ import annotations
 
-from ingressctl.api.formats.mappings import get_text
-from ingressctl.api.kserve import rollout_pins, rollouts
+from ingressctl.api.formats.mappings import get_mapping, get_text
+from ingressctl.api.kserve import model_records, rollout_pins, rollouts
 from ingressctl.api.kserve.inferenceservices import InferenceService
+from ingressctl.api.kserve.model_records import ModelRecord
 from ingressctl.api.kserve.rollout_waits import Reason
 from ingressctl.api.kserve.rollouts import Progress
 from ingressctl.api.records import replace
@@ -16,6 +17,7 @@ from ingressctl.api.refs import Raw, uid_of
 from ingressctl.core.kinds import DEPLOYMENT
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.canary_edits import CanaryError, Edit, Request
+from ingressctl.core.status import route_status
 from ingressctl.sources.kserve.canary_edits import overrides
 from ingressctl.sources.kserve.canary_edits.rollback_target import RollbackTarget
 from ingressctl.sources.kserve.rollouts import scopes, served_state
@@ -56,6 +58,9 @@ def apply(
     if progress.is_accepted and progress.size and progress.size.leaving:
         hastened = _with_progress(obj, rollout_pins.hasten(progress))
         return Edit(hastened, f"{progress.size.leaving} 0% ({component})")
+    pin = progress.kserve.pins.get(component)
+    if progress.is_complete and pin and pin.previous:
+        return _build_abort(_reject_promoted(obj, progress), component, pin.previous, request)
     if progress.is_accepted or stable in ("", progress.kserve.revision):
         raise CanaryError(
             f"there is no rollout to abort: the {component}'s model is already accepted",
@@ -65,10 +70,23 @@ def apply(
     aborted = rollout_pins.abort(unskipped, rollouts.ABORTED)
     if aborted != progress:  # an earlier, accepted model keeps its turn
         obj = _with_progress(obj, replace(aborted, next_stable=progress.next_stable))
+    edit = _build_abort(obj, component, stable, request)
+    return replace(edit, warnings=(aborted.outage,)) if progress.is_stable_down else edit
+
+
+def _reject_promoted(obj: Raw, progress: Progress) -> Raw:
+    """Return the service in which the model that was just promoted is no longer accepted."""
+    aborted = rollout_pins.abort(progress, rollouts.ABORTED)
+    record = model_records.parse(get_mapping(obj, "status", "annotations")) or ModelRecord()
+    text = record.reject(aborted).encode()
+    status = route_status.annotate(obj["status"], rollouts.MODELS_ANNOTATION, text)
+    return _with_progress({**obj, "status": status}, aborted)
+
+
+def _build_abort(obj: Raw, component: str, stable: str, request: Request) -> Edit:
     return Edit(
         obj,
         f"prev 100%, latest 0% ({component})",
-        warnings=(aborted.outage,) if progress.is_stable_down else (),
         returns_to=(str(RollbackTarget(stable, request.find_model(stable))),),
         stable_revisions={component: stable},
     )

@@ -23,7 +23,7 @@ from ingressctl.sources.kserve.rollouts import (
     outage_consent,
     target,
 )
-from ingressctl.sources.kserve.rollouts.knative import next_stable, revision_sizes
+from ingressctl.sources.kserve.rollouts.knative import next_stable, quick_returns, revision_sizes
 from ingressctl.sources.kserve.rollouts.own_revisions import observation, steering
 from ingressctl.sources.kserve.rollouts.own_revisions.steering import Component, Steering
 
@@ -56,7 +56,10 @@ class RevisionAdapter:
     def size(self, progress: Progress, stored: Progress | None) -> tuple[Progress, Sizing]:
         """The sizes become patches in `complete`."""
         scope, weighted = self._scope, target.apply_weight(self._scope, progress)
-        canary, *followers = self._components = steering.observe(weighted, progress, self._children)
+        self._components = steering.observe(weighted, progress, self._children)
+        if scope.reader.snapshot.is_live and progress.stage == "Promoting":
+            self._components = quick_returns.resume(scope, self._components)
+        canary, *followers = self._components
         if scope.reader.snapshot.is_live:  # a command may not have read the Revisions
             progress = canary.replace_lost_stable(progress)
         return progress, revision_sizes.decide(scope, progress, stored, canary, followers)

@@ -37,6 +37,7 @@ from ingressctl.sources.kserve.rollouts import (
 )
 from ingressctl.sources.kserve.rollouts.knative import (
     next_stable,
+    quick_returns,
     revision_sizes,
     revision_state,
     revision_traffic,
@@ -76,6 +77,8 @@ def _roll_out(scope: ServiceScope, plan: Plan, outcome: Outcome, now: datetime) 
         scope, canary.name, canary.stable.name
     )  # the draft is not written
     past, observed = history.load(scope, plan, canary)
+    if canary.latest.model in past.record.accepted:
+        canary, *followers = quick_returns.resume(scope, (canary, *followers))
     try:
         found, obstacle = gate_metrics.check(scope, plan, canary.name)
     except ConfigError as error:
@@ -136,7 +139,16 @@ def _observe_components(
     """Return the component that is rolled out, and then those that follow it."""
     pins = stored.kserve.pins if stored and stored.kserve else {}
     names = (canary, *target.list_followers(scope.service, canary))
-    return [revisions.observe(scope, name, pins.get(name, Pin()), now) for name in names]
+    components = []
+    for name in names:
+        pin = pins.get(name, Pin())
+        component = revisions.observe(scope, name, pin, now)
+        if stored:
+            previous = quick_returns.find_previous(scope, component.pin.stable, pin, stored)
+            component = replace(component, pin=replace(component.pin, previous=previous))
+            component = quick_returns.undo_promotion(scope, component, pin, stored)
+        components.append(component)
+    return components
 
 
 def _decide(

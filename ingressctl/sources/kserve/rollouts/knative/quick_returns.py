@@ -1,0 +1,79 @@
+"""Send the traffic back to an earlier revision at once, if the pods of that one still run.
+
+A revert gets a new revision, whose model must load first. Knative keeps the pods of the revision
+that had the same model for a minute or two, so that one serves in the meantime.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import TypeVar
+
+from ingressctl.api.knative import keys
+from ingressctl.api.kserve.rollouts import Pin, Progress
+from ingressctl.api.records import replace
+from ingressctl.api.refs import labels_of
+from ingressctl.core.kinds import POD
+from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
+from ingressctl.sources.kserve.inferenceservice.status import restored_revisions
+from ingressctl.sources.kserve.rollouts.knative import revision_state
+from ingressctl.sources.kserve.rollouts.knative.revision_sizes import Versions
+from ingressctl.sources.kserve.rollouts.knative.revision_state import Revision
+
+_Component = TypeVar("_Component", bound=Versions)
+
+
+def resume(scope: ServiceScope, components: Sequence[_Component]) -> list[_Component]:
+    """Make the running revisions of an accepted model the stable ones, until its new ones serve.
+
+    Components that change together must all have one.
+    """
+    canary = components[0]
+    if not canary.has_new_model or canary.latest.is_available:
+        return list(components)
+    running = {item.name: _find_running(scope, item) for item in components if item.has_new_model}
+    if not all(revision.name for revision in running.values()):
+        return list(components)
+    return [_with_stable(scope, item, running.get(item.name, item.stable)) for item in components]
+
+
+def _find_running(scope: ServiceScope, component: Versions) -> Revision:
+    """Return a revision that serves the latest one's model, or one without a name."""
+    labels = {keys.SERVICE: scope.service.object_name(component.name)}
+    pods = scope.reader.list(POD, scope.service.namespace, labels)
+    for name in sorted({labels_of(pod).get(keys.REVISION, "") for pod in pods}, reverse=True):
+        revision = revision_state.read(scope, name)
+        if _is_running(revision) and revision.model == component.latest.model:
+            return revision
+    return revision_state.read(scope, "")
+
+
+def undo_promotion(
+    scope: ServiceScope, component: _Component, pin: Pin, stored: Progress
+) -> _Component:
+    """Return a pinned component with its previous revision, if its promotion was aborted."""
+    if stored.phase != "RolledBack" or not pin.previous or component.stable.name != pin.stable:
+        return component
+    previous = revision_state.read(scope, pin.previous)
+    return replace(_with_stable(scope, component, previous), has_new_model=True)
+
+
+def find_previous(scope: ServiceScope, stable: str, pin: Pin, stored: Progress) -> str:
+    """Return the revision that the plan's steps have replaced, for as long as its pods run.
+
+    A revision that a revert or a skip has replaced is the one that the user wanted to be rid of.
+    """
+    name = pin.previous
+    if pin.stable != stable:
+        name = pin.stable if stored.is_accepted and not stored.shortcut else ""
+    is_aborting = stored.phase == "RolledBack"
+    return name if name and (is_aborting or _is_running(revision_state.read(scope, name))) else ""
+
+
+def _is_running(revision: Revision) -> bool:
+    return revision.is_available and revision.has_ready_pod
+
+
+def _with_stable(scope: ServiceScope, component: _Component, stable: Revision) -> _Component:
+    restored_revisions.set_stable(scope, component.name, stable.name)
+    return replace(component, stable=stable)

@@ -90,8 +90,14 @@ webhook:
   # `write` require them, because they add the model download, logger and batcher to model pods.
   # A dry run has none, and neither has a release whose only controller is kingress.
   enabled: true
-  # -- Fail or Ignore: what the API server does if no replica responds. Beside KServe it is Ignore
-  # for KServe's kinds. With rollouts in `write`, it is always Fail for a service that has a plan.
+  # -- The pods' port. Private GKE clusters let the API server reach only 443 and 10250 by default.
+  port: 9443
+  # -- Run the controller in the node's network, for an API server that cannot reach pods, as on EKS
+  # with an overlay CNI. Each replica then needs its own node, and no NetworkPolicy guards its ports.
+  hostNetwork: false
+  # -- Fail or Ignore: what the API server does with a model pod, an edit of Knative's kinds, or an
+  # edit under a rollout plan if no replica responds. Other writes are always admitted then. With
+  # rollouts in `write`, an edit under a plan always fails.
   failurePolicy: Fail
   # -- Seconds that the API server waits for a response.
   timeoutSeconds: 10

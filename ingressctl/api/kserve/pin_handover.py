@@ -28,7 +28,9 @@ class Pinned(Record):
 
     @property
     def stable(self) -> str:
-        """The pinned revision."""
+        """The pinned revision, or the one that KServe serves since the pin has ended."""
+        if route_pins.is_released(self.service, self.route):
+            return get_text(self.service, "status", "latestReadyRevisionName")
         return route_pins.get_stable(self.route) or route_pins.get_stable(self.service)
 
     @property
@@ -51,6 +53,8 @@ class Pinned(Record):
 
 def select_held(obj: Raw, components: Sequence[Pinned]) -> frozenset[str]:
     """Return the components whose latest revision must get no traffic."""
+    if all(route_pins.is_released(item.service, item.route) for item in components):
+        return frozenset()
     progress = rollouts.read_progress(obj)
     if progress is None or progress.kserve is None:
         return frozenset(item.name for item in components if item.latest != item.stable)

@@ -40,9 +40,13 @@ def build_stable_patch(component: str, stable: str) -> Raw:
     return {"status": {"components": {component: {STABLE_FIELD: stable, PREVIOUS_FIELD: None}}}}
 
 
-def build_copy(stable: str | None, record: str | None) -> Raw:
+def build_copy(stable: str | None, record: str | None, *, is_redundant: bool = False) -> Raw:
     """Return the patch that stores a pin and the record of models on a Knative Service."""
-    annotations = {route_pins.ANNOTATION: stable, rollouts.MODELS_ANNOTATION: record}
+    annotations = {
+        route_pins.ANNOTATION: stable,
+        route_pins.REDUNDANT_ANNOTATION: "true" if is_redundant else None,
+        rollouts.MODELS_ANNOTATION: record,
+    }
     return {"metadata": {"annotations": annotations}}
 
 

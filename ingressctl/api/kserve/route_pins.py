@@ -14,6 +14,8 @@ from ingressctl.api.refs import Raw, annotations_of, labels_of
 from ingressctl.api.traffic import FULL_PERCENT
 
 ANNOTATION = "ingressctl.dev/pinned-revision"
+REDUNDANT_ANNOTATION = "ingressctl.dev/pin-is-redundant"
+"""Marks a pin that holds no revision back. Its webhook is deleted together with the others."""
 
 Target = dict[str, Any]
 
@@ -43,6 +45,11 @@ def is_pinned(route: Raw) -> bool:
     """Return whether a Route has the mark, and no target that follows the latest revision."""
     has_names = all(target.get("revisionName") for target in list_targets(route))
     return bool(get_stable(route)) and has_names
+
+
+def is_released(service: Raw, route: Raw) -> bool:
+    """Return whether a pin that held nothing back has ended, so that KServe moves the traffic."""
+    return REDUNDANT_ANNOTATION in annotations_of(service) and bool(route) and not is_pinned(route)
 
 
 def build_targets(revision: str, percent: int, tags: Collection[str] = ()) -> list[Target]:

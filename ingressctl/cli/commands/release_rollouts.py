@@ -14,7 +14,7 @@ from ingressctl.cli.exit_status import CommandError
 from ingressctl.cli.inputs import cluster_reader
 from ingressctl.cli.output import console
 from ingressctl.cluster.client import api_errors, connection, rest
-from ingressctl.cluster.rollouts import release_hook, release_pods
+from ingressctl.cluster.rollouts import release_canaries, release_hook, release_pods
 from ingressctl.cluster.rollouts.release_hook import Release
 from ingressctl.cluster.webhook import pin_configurations
 from ingressctl.cluster.webhook.pin_configurations import PinConfiguration
@@ -39,6 +39,14 @@ class ReleaseFlags:
         bool,
         typer.Option("--only-pods", help="Restore the sizes of the pods, and unpin no Route."),
     ] = False
+    outage: Annotated[
+        bool,
+        typer.Option(
+            "--outage",
+            help="While the controller is down: also delete its webhooks for edits, and take "
+            "Standard-mode canaries out of the routes.",
+        ),
+    ] = False
 
 
 @options.command
@@ -56,9 +64,13 @@ def command(
     stops the canary. Where the latest revision is not accepted, it first sets
     canaryTrafficPercent to 0, and prints a warning.
 
+    With --outage, KServe alone decides on all traffic afterwards, so that a fix in Git takes
+    effect. Run helm upgrade once the controller can start again.
+
     Examples:
       ingressctl release-rollouts
       ingressctl release-rollouts --namespace team-a
+      ingressctl release-rollouts --outage
     """
     with diagnostics.handle_errors(output_flags):
         printer = console.Printer(output_flags)
@@ -77,6 +89,8 @@ def _release(
         async with rest.RestClient(
             cluster_reader.to_kubeconfig_selection(connection_flags)
         ) as client:
+            if flags.outage:
+                await _delete_edit_webhooks(client, flags, printer)
             if name and await release_hook.is_installed(client, name):
                 printer.warn(f"nothing is released, because {name} still runs rollouts")
                 return []
@@ -85,10 +99,9 @@ def _release(
                 await _restore_pods(client, flags, selector, kept, printer)
                 return []
             releases = await release_hook.release_all(client, flags.namespace, selector, kept)
-            printer.print_lines(f"released {item.ref}" for item in releases if not item.problem)
-            for item in releases:
-                if item.problem:
-                    printer.warn(f"{item.ref}: {item.problem}")
+            if flags.outage:
+                releases += await release_canaries.release_all(client, flags.namespace, selector)
+            _report(releases, printer)
             await _restore_pods(client, flags, selector, kept, printer)
             for configuration in kept:
                 if not configuration.runs_rollouts:
@@ -102,6 +115,25 @@ def _release(
         raise CommandError.of(f"cannot read the cluster: {error.message}", remedy) from None
     except (rest.TransportError, connection.ClusterAccessError) as error:
         raise CommandError.of(str(error), "check --kubeconfig and the network") from None
+
+
+def _report(releases: list[Release], printer: console.Printer) -> None:
+    printer.print_lines(f"released {item.ref}" for item in releases if not item.problem)
+    for item in releases:
+        if item.problem:
+            printer.warn(f"{item.ref}: {item.problem}")
+
+
+async def _delete_edit_webhooks(
+    client: rest.RestClient, flags: ReleaseFlags, printer: console.Printer
+) -> None:
+    """Delete the webhooks that refuse the edit of a plan's service while no replica responds."""
+    if flags.namespace or flags.selector:
+        problem = "--outage deletes webhooks that all services of a release share"
+        remedy = "omit --namespace and --selector; select a release with --webhook-configuration"
+        raise CommandError.of(problem, remedy)
+    for name in await pin_configurations.delete_main(client, flags.webhook_configuration):
+        printer.print_lines([f"deleted the webhook configurations {name}"])
 
 
 async def _list_configurations(

@@ -6,10 +6,11 @@ from ingressctl.api.formats import selectors
 from ingressctl.api.formats.mappings import list_items
 from ingressctl.api.records import Record
 from ingressctl.api.refs import Raw, annotations_of, labels_of, ref_of
-from ingressctl.cluster.client.rest import RestClient
+from ingressctl.cluster.client.rest import RestClient, get_if_exists
 from ingressctl.reconcile.resources import rbac
 
 PATH = "/apis/admissionregistration.k8s.io/v1/mutatingwebhookconfigurations"
+_VALIDATING_PATH = "/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations"
 
 
 class PinConfiguration(Record):
@@ -42,6 +43,18 @@ async def list_all(client: RestClient) -> list[PinConfiguration]:
         for webhook in list_items(obj, "webhooks")
         if webhook.get("name") == "route-pins.ingressctl.dev"
     ]
+
+
+async def delete_main(client: RestClient, name: str) -> list[str]:
+    """Delete the main configurations of one release with rollouts, or of all, and name them."""
+    stored = list_items(await client.get(PATH), "items")
+    names = [ref_of(obj).name for obj in stored if runs_rollouts(obj)]
+    names = [found for found in names if name in ("", found)]
+    for found in names:  # the mutating one goes last, since a second run looks for it
+        for path in (f"{_VALIDATING_PATH}/{found}", f"{PATH}/{found}"):
+            if await get_if_exists(client, path):
+                await client.send("DELETE", path)
+    return names
 
 
 def _parse(obj: Raw, webhook: Raw, main: Raw) -> PinConfiguration:

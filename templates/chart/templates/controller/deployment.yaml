@@ -18,6 +18,11 @@ metadata:
     {{- end }}
 spec:
   replicas: {{ .Values.replicas }}
+  {{- if .Values.webhook.hostNetwork }}
+  # A node has room for one replica's ports, so a new pod may have to wait for an old one to stop.
+  strategy:
+    rollingUpdate: {maxUnavailable: 1}
+  {{- end }}
   selector:
     matchLabels:
       {{- include "ingressctl.selector" $mine | nindent 6 }}
@@ -33,6 +38,10 @@ spec:
       serviceAccountName: {{ include "ingressctl.serviceAccountName" . }}
       automountServiceAccountToken: true
       enableServiceLinks: false
+      {{- if .Values.webhook.hostNetwork }}
+      hostNetwork: true
+      dnsPolicy: ClusterFirstWithHostNet
+      {{- end }}
       {{- with .Values.imagePullSecrets }}
       imagePullSecrets:
         {{- range . }}

@@ -30,7 +30,7 @@ TLS, so they bypass a sidecar even if only the namespace's label injects it.
 */}}
 {{- define "ingressctl.mesh.controller" -}}
 annotations:
-  traffic.sidecar.istio.io/excludeInboundPorts: "9443,18000"
+  traffic.sidecar.istio.io/excludeInboundPorts: "{{ int .Values.webhook.port }},18000"
   traffic.sidecar.istio.io/excludeOutboundPorts: "18000"
 {{- if eq .Values.mesh.mode "sidecar" }}
   # The sidecar intercepts only the autoscaler's scrapes. It would route gateway probes by Host.
@@ -77,7 +77,7 @@ labels:
 
 {{/* A JSON map from each deployed component to its ports that callers outside the mesh use. */}}
 {{- define "ingressctl.mesh.openPorts" -}}
-{{- $ports := dict "controller" (list 8081 9090 9443 18000) -}}
+{{- $ports := dict "controller" (list 8081 9090 (int .Values.webhook.port) 18000) -}}
 {{- if include "ingressctl.activator.enabled" . }}{{ $_ := set $ports "activator" (list 8014 8081 9090) }}{{ end -}}
 {{- if .Values.gateway.enabled -}}
 {{- $_ := set $ports "gateway" (empty (include "ingressctl.mesh.isGatewayInternal" .) | ternary (list 8080 8081 8082 8443 8444) (list 8081)) -}}

@@ -4,15 +4,18 @@
 name: {{ include "ingressctl.outsideName" . }}
 labels:
   {{- include "ingressctl.labels" (dict "root" . "component" "webhook") | nindent 2 }}
-{{- if include "ingressctl.webhook.certManager" . }}
 annotations:
+  {{- /* AKS would add to each namespaceSelector, and Helm 4 would then fail an upgrade. */}}
+  admissions.enforcer/disabled: "true"
+{{- if include "ingressctl.webhook.certManager" . }}
   cert-manager.io/inject-ca-from: {{ .Release.Namespace }}/{{ include "ingressctl.webhook.service" . }}
 {{- end }}
 {{- end -}}
 
 {{/*
 The common fields of the webhook `name` served at `path`. An `optional` webhook is skipped while no
-replica responds, and a `required` one never is. `namespaces` overrides the watched namespaces.
+replica responds, and a `required` one never is. `namespaces` overrides the watched namespaces. A
+validation may record an Event.
 
 There is no caBundle here: the controller or cert-manager writes it, and Helm leaves alone a field
 that the chart never sets.
@@ -28,7 +31,7 @@ that the chart never sets.
       port: 443
   failurePolicy: {{ if .optional }}Ignore{{ else if .required }}Fail{{ else }}{{ .root.Values.webhook.failurePolicy }}{{ end }}
   matchPolicy: Equivalent
-  sideEffects: {{ .sideEffects | default "None" }}
+  sideEffects: {{ ternary "NoneOnDryRun" (.sideEffects | default "None") (hasPrefix "/validate" .path) }}
   timeoutSeconds: {{ int .root.Values.webhook.timeoutSeconds }}
   {{- if hasPrefix "/mutate" .path }}
   reinvocationPolicy: IfNeeded
@@ -41,19 +44,19 @@ that the chart never sets.
 {{- end -}}
 
 {{/*
-The webhooks at `path` for the kinds that the sources admit. The chart's own cluster-scoped objects
-get an optional webhook, because Helm creates them before any replica is running. Beside KServe, its
-kinds are only validated, and their webhooks are optional.
+The webhooks at `path` for the kinds that the sources admit. Those for KServe's kinds are optional,
+because the controller validates each object too, and one failed call would stop a deployer's whole
+sync. Beside KServe, its kinds are only validated. Where ingressctl replaces it, an edit under a
+rollout plan needs the webhook.
 */}}
 {{- define "ingressctl.webhook.resources" -}}
 {{- $registry := include "ingressctl.webhook.registry" . | fromYaml -}}
 {{- $isBeside := eq .root.Values.beside "kserve" -}}
 {{- $entries := list -}}
 {{- if and (without .root.Values.write "rollouts") (not (and $isBeside (eq .path "/mutate"))) -}}
-{{- $entries = append $entries (dict "name" "namespaced" "rules" $registry.namespaced "optional" $isBeside) -}}
+{{- $entries = append $entries (dict "name" "namespaced" "rules" $registry.namespaced "optional" true) -}}
 {{- if or (empty .root.Values.namespaces) .root.Values.clusterScopedReads -}}
-{{- $entries = append $entries (dict "name" "cluster" "rules" $registry.cluster "partOfChart" "NotIn" "optional" $isBeside) -}}
-{{- $entries = append $entries (dict "name" "chart" "rules" $registry.cluster "partOfChart" "In" "optional" true) -}}
+{{- $entries = append $entries (dict "name" "cluster" "rules" $registry.cluster "optional" true) -}}
 {{- end -}}
 {{- end -}}
 {{- if .root.Values.knativeServing.enabled -}}
@@ -63,29 +66,41 @@ kinds are only validated, and their webhooks are optional.
 {{ include "ingressctl.webhook.entry" (merge . $) }}
   rules:
     {{- toYaml .rules | nindent 4 }}
-  {{- with .partOfChart }}
-  objectSelector:
-    matchExpressions:
-    - {key: app.kubernetes.io/part-of, operator: {{ . }}, values: [{{ $.root.Chart.Name }}]}
-  {{- end }}
   # Finalizers must be removable while no replica responds.
   matchConditions:
   - name: not-terminating
     expression: oldObject == null || !has(oldObject.metadata.deletionTimestamp)
   {{- if .skipsOwnWrites }}
+  {{- include "ingressctl.webhook.isChanged" true | nindent 2 }}
   # The controller defaults a Service's children itself, so a cold start never waits for the webhook.
   - name: not-written-by-controller
     expression: request.resource.resource == 'services' || request.userInfo.username != 'system:serviceaccount:{{ $.root.Release.Namespace }}:{{ include "ingressctl.serviceAccountName" $.root }}'
   {{- end }}
 {{- end }}
+{{- if and (not $isBeside) (without .root.Values.write "rollouts") (eq .path "/validate") }}
+{{ include "ingressctl.webhook.plans" (merge (dict "name" "plans") .) }}
+{{- end }}
 {{- end -}}
 
 {{/*
-The webhook at `path` for the services that have a rollout plan, or had one before the write. It
-fails closed, because a write that it misses could give an unchecked model traffic.
+The condition that skips a write which changes nothing, since deployers dry-run every object before
+they apply any. The argument says whether labels count. Helm changes some with every chart version.
 */}}
-{{- define "ingressctl.webhook.rollouts" -}}
-{{ include "ingressctl.webhook.entry" (merge (dict "name" "rollouts" "required" true) .) }}
+{{- define "ingressctl.webhook.isChanged" -}}
+- name: is-changed
+  expression: >-
+    oldObject == null
+    {{- range list "spec" "metadata.annotations" (and . "metadata.labels") | compact }}
+    || (has(object.{{ . }}) ? object.{{ . }} : {}) != (has(oldObject.{{ . }}) ? oldObject.{{ . }} : {})
+    {{- end }}
+{{- end -}}
+
+{{/*
+The webhook `name` at `path` for the edits of services that have a rollout plan, or had one before.
+It fails closed, because an edit that it misses could give an unchecked model traffic.
+*/}}
+{{- define "ingressctl.webhook.plans" -}}
+{{ include "ingressctl.webhook.entry" . }}
   rules:
   - {apiGroups: [serving.kserve.io], apiVersions: [v1beta1], resources: [inferenceservices], operations: [CREATE, UPDATE]}
   matchConditions:
@@ -93,8 +108,34 @@ fails closed, because a write that it misses could give an unchecked model traff
     expression: >-
       (has(object.metadata.annotations) && 'ingressctl.dev/rollout' in object.metadata.annotations) ||
       (oldObject != null && has(oldObject.metadata.annotations) && 'ingressctl.dev/rollout' in oldObject.metadata.annotations)
+  {{- include "ingressctl.webhook.isChanged" .root.Values.selector | nindent 2 }}
   - name: not-terminating
     expression: oldObject == null || !has(oldObject.metadata.deletionTimestamp)
   - name: not-written-by-controller
     expression: request.userInfo.username != 'system:serviceaccount:{{ .root.Release.Namespace }}:{{ include "ingressctl.serviceAccountName" .root }}'
+{{- end -}}
+
+{{/*
+The webhook `name` for the pinned Routes whose pin `isRedundant`, or else for the others. A webhook
+that fails keeps their traffic too.
+*/}}
+{{- define "ingressctl.webhook.pins" -}}
+{{ include "ingressctl.webhook.entry" (merge (dict "path" "/mutate-routes" "required" true) .) }}
+  rules:
+  - {apiGroups: [serving.knative.dev], apiVersions: [v1], resources: [routes], operations: [CREATE, UPDATE]}
+  matchConditions:
+  - name: is-pinned
+    expression: >-
+      (has(object.metadata.annotations) && 'ingressctl.dev/pinned-revision' in object.metadata.annotations) ||
+      (oldObject != null && has(oldObject.metadata.annotations) && 'ingressctl.dev/pinned-revision' in oldObject.metadata.annotations)
+  - name: {{ ternary "is-redundant" "holds-a-revision" .isRedundant }}
+    expression: >-
+      {{ if not .isRedundant }}!{{ end }}(has(object.metadata.annotations) && 'ingressctl.dev/pin-is-redundant' in object.metadata.annotations)
+  - name: not-terminating
+    expression: oldObject == null || !has(oldObject.metadata.deletionTimestamp)
+  # A rollback and release-rollouts must work while no replica responds.
+  - name: not-written-by-rollout
+    expression: >-
+      !has(request.options.fieldManager) ||
+      !(request.options.fieldManager in ['ingressctl-inferenceservice', 'ingressctl-release'])
 {{- end -}}

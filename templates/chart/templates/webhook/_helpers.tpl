@@ -27,7 +27,7 @@
 
 {{- define "ingressctl.webhook.args" -}}
 {{- if include "ingressctl.webhook.enabled" . -}}
-- --webhook-port=9443
+- --webhook-port={{ int .Values.webhook.port }}
 {{- if include "ingressctl.webhook.certManager" . }}
 - --webhook-cert-dir=/etc/ingressctl/webhook
 {{- else }}
@@ -38,7 +38,7 @@
 
 {{- define "ingressctl.webhook.ports" -}}
 {{- if include "ingressctl.webhook.enabled" . -}}
-- {name: webhook, containerPort: 9443}
+- {name: webhook, containerPort: {{ int .Values.webhook.port }}}
 {{- end -}}
 {{- end -}}
 

@@ -14,7 +14,8 @@ metadata:
 webhooks:
 {{- include "ingressctl.webhook.resources" (dict "root" . "path" "/mutate") }}
 {{- if has "rollouts" .Values.write }}
-{{ include "ingressctl.webhook.rollouts" (dict "root" . "path" "/mutate-rollouts") }}
+{{ include "ingressctl.webhook.plans" (dict "root" . "name" "rollouts" "path" "/mutate-rollouts" "required" true) }}
+{{ include "ingressctl.webhook.pins" (dict "root" . "name" "redundant-pins" "isRedundant" true) }}
 {{- end }}
 {{- if $holdsTraffic }}
 # Keeps the traffic off an abandoned canary while KServe's next revision starts. Without a replica,

@@ -1,6 +1,7 @@
 {{- /*
-Keep the traffic of the Routes that a rollout plan has pinned. A webhook that fails keeps it too, so
-this configuration outlives an uninstall or a rollback, until release-rollouts deletes it.
+Keep the traffic of the Routes whose pin holds an unaccepted revision back. This configuration
+outlives an uninstall, a rollback and the deletion of the other webhooks, until release-rollouts
+deletes it.
 */}}
 {{- if and (include "ingressctl.webhook.enabled" .) (has "rollouts" .Values.write) }}
 {{- $metadata := dict "name" (include "ingressctl.webhook.routePins" .) "annotations" (dict "helm.sh/resource-policy" "keep" "argocd.argoproj.io/sync-options" "Prune=false") }}
@@ -13,19 +14,5 @@ kind: MutatingWebhookConfiguration
 metadata:
   {{- include "ingressctl.webhook.metadata" . | fromYaml | merge $metadata | toYaml | nindent 2 }}
 webhooks:
-{{ include "ingressctl.webhook.entry" (dict "root" . "name" "route-pins" "path" "/mutate-routes" "required" true) }}
-  rules:
-  - {apiGroups: [serving.knative.dev], apiVersions: [v1], resources: [routes], operations: [CREATE, UPDATE]}
-  matchConditions:
-  - name: is-pinned
-    expression: >-
-      (has(object.metadata.annotations) && 'ingressctl.dev/pinned-revision' in object.metadata.annotations) ||
-      (oldObject != null && has(oldObject.metadata.annotations) && 'ingressctl.dev/pinned-revision' in oldObject.metadata.annotations)
-  - name: not-terminating
-    expression: oldObject == null || !has(oldObject.metadata.deletionTimestamp)
-  # A rollback and release-rollouts must work while no replica responds.
-  - name: not-written-by-rollout
-    expression: >-
-      !has(request.options.fieldManager) ||
-      !(request.options.fieldManager in ['ingressctl-inferenceservice', 'ingressctl-release'])
+{{ include "ingressctl.webhook.pins" (dict "root" . "name" "route-pins" "isRedundant" false) }}
 {{- end }}

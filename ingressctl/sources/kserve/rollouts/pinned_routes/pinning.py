@@ -14,7 +14,10 @@ from ingressctl.api.traffic import FULL_PERCENT
 from ingressctl.core.results.outcome import Patch
 from ingressctl.core.values import Value
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
-from ingressctl.sources.kserve.inferenceservice.status.revisions import get_percent
+from ingressctl.sources.kserve.inferenceservice.status.revisions import (
+    get_latest_percent,
+    get_percent,
+)
 from ingressctl.sources.kserve.inferenceservice.workloads.knative_traffic import LATEST
 from ingressctl.sources.kserve.rollouts.knative import revision_state, revision_traffic
 from ingressctl.sources.kserve.rollouts.knative.revision_state import Revision
@@ -116,7 +119,15 @@ def pin(component: Component, traffic: Traffic, record: str | None = None) -> It
         mark = route_pins.build_mark(traffic.stable)
         yield Patch(ref_of(route), {**mark, "spec": {"traffic": traffic.targets}})
     else:
-        yield Patch(ref_of(component.service), rollout_pins.build_copy(traffic.stable, record))
+        is_redundant = _is_redundant(component, traffic.stable)
+        copy = rollout_pins.build_copy(traffic.stable, record, is_redundant=is_redundant)
+        yield Patch(ref_of(component.service), copy)
+
+
+def _is_redundant(component: Component, stable: str) -> bool:
+    """Return whether the traffic that KServe asks for would all go to the stable revision too."""
+    is_latest = component.is_written and component.latest.name == stable
+    return is_latest and get_latest_percent(component.service) == FULL_PERCENT
 
 
 def unpin(scope: ServiceScope, names: Iterable[str]) -> Iterator[Patch]:

@@ -107,6 +107,8 @@ def _find_stable(scope: ServiceScope, name: str, service: Raw, route: Raw) -> st
     if route_pins.is_pinned(route):
         return route_pins.get_stable(route)
     known = [route_pins.get_stable(route), route_pins.get_stable(service)]
+    if route_pins.is_released(service, route):  # KServe may have promoted a fix since
+        known = []
     if service and rollout_holds.is_held(scope.service.raw, name):
         known.append(get_text(scope.service.status, "components", name, rollout_pins.STABLE_FIELD))
     known += (target.get("revisionName") or "" for target in route_pins.list_targets(service))

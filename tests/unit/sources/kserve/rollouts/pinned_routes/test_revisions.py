@@ -83,7 +83,9 @@ def test_without_a_pin_the_best_record_names_the_stable_revision(
     service.put(
         API,
         *KNATIVE_SERVICE,
-        meta={"annotations": {route_pins.ANNOTATION: "copy"}},
+        meta={
+            "annotations": {route_pins.ANNOTATION: "copy", route_pins.REDUNDANT_ANNOTATION: None}
+        },
         spec={"traffic": build_targets("target", 90)},
     )
     service.patch(spec={"predictor": {"canaryTrafficPercent": percent}})

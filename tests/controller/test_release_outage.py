@@ -1,0 +1,57 @@
+"""`release-rollouts --outage` hands every traffic decision back to KServe."""
+
+import pytest
+
+from ingressctl.api.kserve import route_pins
+from ingressctl.api.refs import owner_of
+from tests.apiserver import builders
+from tests.controller.test_release_pins import CONFIGURATION, KSERVICE, ROUTE, cluster  # noqa: F401
+
+pytestmark = pytest.mark.asyncio
+
+STABLE, CANARY = ({"name": name, "port": 80} for name in ("iris-predictor", "iris-blue-predictor"))
+SPLIT = {"backendRefs": [STABLE | {"weight": 70}, CANARY | {"weight": 30}]}
+TAG = {"matches": [{"headers": [{"name": "tag", "value": "blue"}]}], "backendRefs": [CANARY]}
+
+
+def put_split_service(server, ready_pods):
+    server.put(builders.service("iris"))
+    owner = owner_of(server.get("InferenceService", "iris"))
+    reference = {"apiVersion": "serving.kserve.io/v1beta1", "kind": "InferenceService"}
+    reference |= {"name": "iris", "uid": owner.uid, "controller": True}
+    metadata = {"name": "iris-predictor", "namespace": "team-a", "ownerReferences": [reference]}
+    route = {"apiVersion": "gateway.networking.k8s.io/v1", "kind": "HTTPRoute"}
+    status = {"replicas": 1, "readyReplicas": ready_pods, "availableReplicas": ready_pods}
+    server.put(
+        {**route, "metadata": metadata, "spec": {"rules": [TAG, SPLIT]}},
+        {"apiVersion": "apps/v1", "kind": "Deployment", "metadata": metadata, "status": status},
+    )
+
+
+@pytest.mark.parametrize(
+    ("ready_pods", "code", "rules"),
+    [(1, 0, [{"backendRefs": [STABLE | {"weight": 100}]}]), (0, 2, [TAG, SPLIT])],
+)
+async def test_a_ready_predictor_gets_the_share_of_its_canaries(cluster, ready_pods, code, rules):  # noqa: F811
+    put_split_service(cluster.server, ready_pods)
+    assert (await cluster.run("release-rollouts", "--outage")).code == code
+    assert cluster.server.get("HTTPRoute", "iris-predictor")["spec"]["rules"] == rules
+
+
+async def test_the_webhooks_and_the_pins_are_removed(cluster):  # noqa: F811
+    cluster.add_configuration("release", "rollouts")
+    cluster.store("Succeeded", predictor=2)
+    assert (await cluster.run("release-rollouts")).code == 2
+    assert (await cluster.run("release-rollouts", "--outage")).code == 0
+    assert not cluster.is_pinned()
+    assert not cluster.server.get(CONFIGURATION, "release", "")
+
+
+async def test_a_fix_that_kserve_has_promoted_since_keeps_its_traffic(cluster):  # noqa: F811
+    cluster.store("Succeeded", predictor=3)
+    mark = {"metadata": {"annotations": {route_pins.REDUNDANT_ANNOTATION: "true"}}}
+    cluster.server.patch(KSERVICE, "m-predictor", mark)
+    cluster.server.patch(ROUTE, "m-predictor", {"spec": {"traffic": [{"percent": 100}]}})
+    cluster.server.patch("InferenceService", "m", {"spec": {"predictor": {"minReplicas": 2}}})
+    assert (await cluster.run("release-rollouts", "--outage")).code == 0
+    assert cluster.get_percents() == {"predictor": None}

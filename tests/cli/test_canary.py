@@ -322,17 +322,19 @@ def test_status_names_the_istio_default_that_envoy_cannot_use(path):
     assert f"from Istio's {default}" in done.err
 
 
-def test_a_promotion_beside_kserve_takes_two_edits(path):
-    assert "takes two edits" in canary(path, "promote blue --beside kserve").err
+def test_a_promotion_beside_kserve_takes_three_edits(path):
+    assert "copies the model" in canary(path, "promote blue --beside kserve").err
     assert path.read_text() == STANDARD.replace("iris/1", "iris/2")
     assert "has the same model as blue" in canary(path, "abort blue --dry-run").err
-    assert "second of two edits" in canary(path, "promote blue --beside kserve").err
+    assert "gives the canary 0%" in canary(path, "promote blue --beside kserve").err
+    assert "trafficPercent: 0" in path.read_text()
+    assert "promoted blue" in canary(path, "promote blue --beside kserve").out
     assert path.read_text() == PROMOTED
 
 
 @pytest.mark.parametrize("flags", ["", "--setup ingressctl"])
-def test_a_promotion_mentions_the_two_edits_if_the_setup_is_unknown(path, flags):
-    assert ("two edits" in canary(path, f"promote blue {flags}").err) == (not flags)
+def test_a_promotion_mentions_the_edits_if_the_setup_is_unknown(path, flags):
+    assert ("several edits" in canary(path, f"promote blue {flags}").err) == (not flags)
 
 
 def test_a_promotion_does_not_copy_the_container_name(path):

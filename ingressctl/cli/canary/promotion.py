@@ -25,7 +25,7 @@ from ingressctl.cli.inputs import cluster_watch
 from ingressctl.cli.output.console import Printer
 from ingressctl.core.kinds import DEPLOYMENT
 from ingressctl.core.snapshot import Snapshot
-from ingressctl.core.source.canary_edits import Edit, Request
+from ingressctl.core.source.canary_edits import Edit, Request, Stage
 from ingressctl.core.status import workload_progress
 from ingressctl.plan.describe.inspector import Description
 
@@ -34,27 +34,28 @@ REACTION_SECONDS = 15.0
 """The longest wait for a write by a controller, which not every edit causes."""
 PROPAGATION_SECONDS = 3.0
 """The time that gateways get to apply a stored route."""
+_FILE_STAGES: tuple[tuple[Stage, str], ...] = (
+    ("copy", "This one copies the model to spec.predictor."),
+    ("drain", "This one gives the canary 0%, so the predictor's pods must already have its model."),
+)
 
 
 def select_file_edit(
     target: Target, request: Request, edit: Edit, printer: Printer
 ) -> tuple[Request, Edit]:
-    """Return the next of the two edits that promote a canary in a manifest, and explain both."""
-    first_request = replace(request, stage="copy")
-    first = changes.compute(target.obj, target, first_request)
-    if first.obj == target.obj:
-        printer.warn(
-            "This is the second of two edits. Deploy it only after the predictor's pods have the "
-            "canary's model."
-        )
-        return request, edit
-    printer.warn(
-        "KServe deletes a canary at once, so a promotion takes two edits. The first copies the "
-        "model to spec.predictor. Deploy it, and run "
-        f"ingressctl wait isvc/{target.ref.name} -n {target.ref.namespace} --for rollout. "
-        "Then run promote again, which removes the canary."
-    )
-    return first_request, first
+    """Return the next of the edits that promote a canary in a manifest, and say what follows."""
+    wait = f"ingressctl wait isvc/{target.ref.name} -n {target.ref.namespace} --for rollout"
+    for stage, action in _FILE_STAGES:
+        staged = replace(request, stage=stage)
+        step = changes.compute(target.obj, target, staged)
+        if step.obj != target.obj:
+            printer.warn(
+                f"KServe deletes a canary at once, so a promotion takes several edits. {action} "
+                f"Deploy it, run {wait}, and then run promote again."
+            )
+            return staged, step
+    printer.warn("This is the last edit. Deploy it only after the earlier ones have rolled out.")
+    return request, edit
 
 
 class ClusterPromotion:

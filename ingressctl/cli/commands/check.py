@@ -21,6 +21,7 @@ from ingressctl.cli.gate import (
     acceptance,
     gate_findings,
     project_flags,
+    refusals,
     results,
     scope,
     setup_guess,
@@ -162,6 +163,7 @@ def _check_each(
             comparison = results.fold_assumptions(comparison, printer)
         found = results.list_acceptable(comparison, flags)
         has_token = found and is_change and results.offers_token(found, flags)
+        has_token = has_token and not refusals.is_refused(context, found)
         facts = list(acceptance.describe_change(context, found)) if has_token else []
         yield Report(context.environment, comparison, _should_compare(context), is_change), facts
     for name in unchanged:

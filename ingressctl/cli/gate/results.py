@@ -61,8 +61,8 @@ def accept(
             printer.warn(f"notice: {names} accepted another version of the change, not this one")
         return reports, token
     accepted = []
-    for item in reports:
-        found = list_acceptable(item.comparison, flags)
+    for item, own_facts in results:
+        found = list_acceptable(item.comparison, flags) if own_facts else []
         rest = tuple(finding for finding in item.comparison.introduced if finding not in found)
         comparison = replace(item.comparison, introduced=rest)
         accepted.append(replace(item, comparison=comparison, accepted=tuple(found)))

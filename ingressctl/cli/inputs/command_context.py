@@ -33,6 +33,7 @@ from ingressctl.cli.inputs import (
     controller_setup,
     denials,
     git_base,
+    git_reverts,
     input_files,
     knative_serving,
     manifest_files,
@@ -224,7 +225,8 @@ def build_each(
     def finish(loader: _Loader, flags: Layer) -> CommandContext:
         loader.resolve_setup(flags, from_project)
         loader.adopt_installation(reconciles_base=reconciles_base)
-        return loader.build_context(whole=whole, compares=compares)
+        context = loader.build_context(whole=whole, compares=compares)
+        return loader.mark_reverts(context) if compares else context
 
     def finish_as(unresolved: _Loader, candidate: str) -> CommandContext:
         loader = copy.copy(unresolved)
@@ -326,6 +328,17 @@ class _Loader:
         self.base_sources = files.base
         if self.baseline.is_empty and not flags.has_files:
             raise _build_no_input_error(self.base)
+
+    def mark_reverts(self, context: CommandContext) -> CommandContext:
+        """Return the context whose settings name the services that return to a recent commit."""
+        if not self.on_commit:
+            return context
+        commits = input_files.iter_earlier(self.input_flags, self.base.against)
+        current = overlay.default_namespaces(self.sources.documents, self.namespace)
+        earlier = (overlay.default_namespaces(item.documents, self.namespace) for item in commits)
+        reader = context.read(context.overlay.snapshot)
+        reverted = git_reverts.find(context.overlay, reader, current, earlier)
+        return replace(context, settings=replace(context.settings, reverted=reverted))
 
     def split_by_release(self, *, use_all: bool) -> list[_Loader]:
         """Return a copy for each release that the command covers, or else only this loader."""

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import os
 import tempfile
+from collections.abc import Iterator
+from contextlib import suppress
 from functools import cache
 from pathlib import Path, PurePosixPath
 
@@ -36,7 +38,47 @@ def read(
     """
     from ingressctl.cli.inputs.repository import impact
 
-    ref, resolve = against.removeprefix(PREFIX), cache(Commit.resolve)
+    ref = against.removeprefix(PREFIX)
+    before, committed, old = _open_paths(ref, flags, settings, as_written=as_written)
+    new = None
+    has_only_folders = committed == set(flags.filename) and all(map(os.path.isdir, committed))
+    if may_skip and len(old) == 1 and has_only_folders:
+        new = manifest_files.open_repository(flags.filename, settings, old[0].index)
+        if new and not impact.may_affect_routing(old[0], new):
+            notices = new.report_undeployed_edits(old[0])
+            return LoadedManifests(), LoadedManifests(notices=notices, is_unaffected=True)
+    _load(old, before)
+    current = manifest_files.read(
+        flags.filename,
+        recursive=flags.recursive,
+        kustomization=flags.kustomize,
+        optional=committed if before.documents else (),
+        settings=settings,
+        as_written=as_written,
+        baseline=before.units,
+        repository=new,
+    )
+    return before, current
+
+
+def iter_earlier(
+    against: str, flags: options.InputFlags, settings: ReadSettings
+) -> Iterator[LoadedManifests]:
+    """Yield the manifests of the commits before the baseline that the change may restore."""
+    path = _to_local_path(next(iter(flags.filename), flags.kustomize))
+    directory = next(filter(os.path.isdir, (path, *path.parents)))
+    for name in Commit.resolve(against.removeprefix(PREFIX), directory).list_restored():
+        with suppress(CommandError):  # a broken commit was never deployed
+            loaded, _, repositories = _open_paths(name, flags, settings, as_written=False)
+            _load(repositories, loaded)
+            yield loaded
+
+
+def _open_paths(
+    ref: str, flags: options.InputFlags, settings: ReadSettings, *, as_written: bool
+) -> tuple[LoadedManifests, set[str], list[reader.Repository]]:
+    """Return a commit's plain files, the input paths that it has, and its unread repositories."""
+    resolve = cache(Commit.resolve)
     before, committed = LoadedManifests(), set()
     folders: dict[Commit, list[Entry]] = {}
     for name in flags.filename or [flags.kustomize]:
@@ -54,27 +96,13 @@ def read(
             contents = {str(path): data for path, data in commit.read(files)}
             manifest_files.parse_folder(contents, before, prefix=f"{ref}:")
     old = [_open(commit, entries, ref, settings) for commit, entries in folders.items()]
-    new = None
-    has_only_folders = committed == set(flags.filename) and all(map(os.path.isdir, committed))
-    if may_skip and len(old) == 1 and has_only_folders:
-        new = manifest_files.open_repository(flags.filename, settings, old[0].index)
-        if new and not impact.may_affect_routing(old[0], new):
-            notices = new.report_undeployed_edits(old[0])
-            return LoadedManifests(), LoadedManifests(notices=notices, is_unaffected=True)
-    for repository in old:
+    return before, committed, old
+
+
+def _load(repositories: list[reader.Repository], loaded: LoadedManifests) -> None:
+    for repository in repositories:
         for found in repository.load(None).values():
-            before.extend(found)
-    current = manifest_files.read(
-        flags.filename,
-        recursive=flags.recursive,
-        kustomization=flags.kustomize,
-        optional=committed if before.documents else (),
-        settings=settings,
-        as_written=as_written,
-        baseline=before.units,
-        repository=new,
-    )
-    return before, current
+            loaded.extend(found)
 
 
 def _to_local_path(name: str) -> Path:

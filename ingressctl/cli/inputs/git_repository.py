@@ -14,6 +14,9 @@ from ingressctl.cli.exit_status import CommandError
 
 GIT_SECONDS = 120
 _DEFAULT_BRANCHES = ("origin/HEAD", "origin/main", "origin/master", "main", "master")
+_RECENT_COMMITS = 10
+_MAX_REVERTED_FILES = 1000
+"""Their names must fit a command line."""
 _SYMLINK = "120000"
 _LOCATION_VARIABLES = ("GIT_DIR", "GIT_WORK_TREE", "GIT_COMMON_DIR", "GIT_INDEX_FILE")
 
@@ -90,6 +93,29 @@ class Commit(Record):
         """Return the messages of the commits that HEAD has and this one lacks."""
         log = _run(self.root, "log", "--no-show-signature", "--format=%B", f"{self.id}..HEAD", "--")
         return log.decode(errors="replace")
+
+    def list_restored(self) -> list[str]:
+        """Return the recent ancestors to which the work tree's changes may go back, newest first.
+
+        They had one of the lines that it adds. If it adds none, they lacked one that it removes.
+        """
+        listing = _run(self.root, "diff", "--name-only", "--no-renames", "-z", self.id, "--")
+        paths = [f":(literal){name}" for name in os.fsdecode(listing).split("\0")[:-1]]
+        if not 0 < len(paths) <= _MAX_REVERTED_FILES:
+            return []
+        options = ("--first-parent", f"--max-count={_RECENT_COMMITS}", "--format=%P")
+        log = _run(self.root, "log", "--no-show-signature", *options, self.id, "--", *paths)
+        parents = [line.split()[0] for line in log.decode().splitlines() if line]
+        edits = self._list_edits((), paths)
+        edits = {line for line in edits if line.startswith(b"+")} or edits
+        return [name for name in parents if edits & self._list_edits((name,), paths)]
+
+    def _list_edits(self, target: Sequence[str], paths: Sequence[str]) -> set[bytes]:
+        """Return the lines of the diff to another commit, or else to the work tree."""
+        options = ("--unified=0", "--no-color", "--no-ext-diff", "--no-textconv")
+        lines = _run(self.root, "diff", *options, self.id, *target, "--", *paths).splitlines()
+        edits = (line for line in lines if line.startswith((b"+", b"-")))
+        return {line.rstrip() for line in edits if not line.startswith((b"+++ ", b"--- "))}
 
     def read(self, files: Sequence[Entry]) -> Iterator[tuple[PurePosixPath, bytes]]:
         """Yield the path and content of each file."""

@@ -147,6 +147,11 @@ def read(
     )
 
 
+def iter_earlier(flags: options.InputFlags, against: str) -> Iterator[LoadedManifests]:
+    """Yield the manifests of each commit before a Git baseline that the change may restore."""
+    return git_base.iter_earlier(against, flags, _to_settings(flags))
+
+
 def _read_both(
     flags: options.InputFlags, against: str, *, need_files: bool, as_written: bool
 ) -> tuple[LoadedManifests | None, LoadedManifests]:

@@ -10,6 +10,8 @@ from ingressctl.api.records import Record
 from ingressctl.api.refs import Raw
 from ingressctl.core.snapshot import Reader
 
+Stage = Literal["copy", "drain", "remove"]
+
 
 class CanaryError(ValueError):
     """The requested change is invalid. The message and `remedy` are user-facing."""
@@ -33,7 +35,7 @@ class Request:
     """The version in the cluster, if the edit is to a manifest that would replace it."""
     find_model: Callable[[str], str] = lambda _backend: ""
     """Returns the model of a Service or Revision by its name, or "" if that is unknown."""
-    stage: Literal["copy", "drain", "remove"] = "remove"
+    stage: Stage = "remove"
     """A promotion's last stage: copy the canary's model, also set it to 0%, or also remove it."""
 
 

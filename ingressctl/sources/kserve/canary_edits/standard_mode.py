@@ -126,8 +126,8 @@ def _check_handover(edit: Edit, name: str, reader: Reader, *, is_copied: bool) -
         return edit
     warning = (
         f"if KServe runs the workloads, the old model gets the share of {name} until the new pods "
-        "are ready; with --setup kserve or beside, promote takes two edits: copy the model, and "
-        "remove the canary after that has rolled out; --against cluster detects the set-up"
+        "are ready; with --setup kserve or beside, promote takes several edits: copy the model, "
+        "and remove the canary after that has rolled out; --against cluster detects the set-up"
     )
     return replace(edit, warnings=(*edit.warnings, warning))
 
@@ -144,12 +144,10 @@ def _prepare_promotion(obj: Raw, service: InferenceService, name: str, request: 
     """Copy a canary's model to the predictor, but keep the canary."""
     predictor = _promote(obj, service, name).obj["spec"]["predictor"]
     obj = {**obj, "spec": {**obj["spec"], "predictor": predictor}}
-    drains = request.stage == "drain" and not overrides.is_overridden(service, name)
-    if drains:
+    if request.stage == "drain" and not overrides.is_overridden(service, name):
         obj = _set_weights(obj, {}, {name: 0}).obj
-    return Edit(
-        obj, f"copied the model of {name} to the predictor (edit 1 of 2)", drains_canary=drains
-    )
+        return Edit(obj, f"gave the share of {name} to the predictor", drains_canary=True)
+    return Edit(obj, f"copied the model of {name} to the predictor")
 
 
 def _promote(obj: Raw, service: InferenceService, name: str) -> Edit:

@@ -1,0 +1,59 @@
+"""Recognize the services that a change returns to a recent version of theirs in Git.
+
+The webhook admits such a return from the history in the cluster, which files do not have.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+
+from ingressctl.api.kserve import inferenceservices
+from ingressctl.api.refs import Raw, Ref, get_manifest, ref_of
+from ingressctl.core.snapshot import Reader
+from ingressctl.plan.manifests.loader import Document
+from ingressctl.plan.manifests.overlay import InputObject, Overlay
+from ingressctl.reconcile.admission import admission_review, decisions
+from ingressctl.sources import registry
+
+
+def find(
+    overlaid: Overlay,
+    reader: Reader,
+    current: Iterable[Document],
+    earlier: Iterable[Iterable[Document]],
+) -> frozenset[Ref]:
+    """Return those for which that matters. `earlier` is read only while one of them is left."""
+    edited = {item.ref for item in overlaid.inputs if _may_do_harm(item, reader)}
+    refs = ((item, ref_of(item.obj)) for item in (current if edited else ()))
+    wanted = {_identify(item): ref for item, ref in refs if ref in edited}
+    pending = set(wanted)
+    for documents in earlier if pending else ():
+        pending.difference_update(map(_identify, documents))
+        if not pending:
+            break
+    return frozenset(ref for version, ref in wanted.items() if version not in pending)
+
+
+def _identify(item: Document) -> tuple[object, ...]:
+    """Identify a version of a service in its environment, since another may have had it first."""
+    source = registry.find_source(item.obj)
+    identify = source and source.admission.identify_spec
+    if not identify or admission_review.check_limits(item.obj):
+        return ()
+    return ref_of(item.obj), item.location, item.cluster, identify(item.obj)
+
+
+def _may_do_harm(item: InputObject, reader: Reader) -> bool:
+    if item.before is None or get_manifest(item.before) == get_manifest(item.obj):
+        return False
+    if item.ref.group_kind != inferenceservices.KIND or admission_review.check_limits(item.obj):
+        return False
+    if _list_components(item.before) - _list_components(item.obj):
+        return True  # its host is lost
+    harms = decisions.find_harms(item.obj, item.before, reader)
+    return any(not harm.finding.is_minor for harm in harms)
+
+
+def _list_components(obj: Raw) -> set[str]:
+    service = inferenceservices.parse_lenient(obj)
+    return {service.object_name(name) for name, _ in service.components} if service else set()

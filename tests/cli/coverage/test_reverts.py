@@ -1,0 +1,83 @@
+"""Against Git, the gate passes a revert, and no token passes what the webhook refuses."""
+
+import re
+
+import pytest
+import yaml
+
+from ingressctl.api.formats.merge_patch import apply_merge_patch
+from tests.cli.cli_runner import run
+from tests.cli.coverage.test_gate import PROJECT, git, start
+from tests.cli.repository.files import commit, write
+from tests.simulator.admitted_edits import allow, build_model, build_service, find_consent
+from tests.simulator.manifests import PREREQUISITES
+
+RUNTIME = tuple(obj for obj in PREREQUISITES if obj["kind"].endswith("ServingRuntime"))
+SETUP = {PROJECT: "controller: {setup: beside, provider: istio, write: 'routes,rollouts'}"}
+SETUP["runtime.yaml"] = RUNTIME
+PLAN = {"steps": [{"weight": 10, "pause": "5m"}, {"weight": 100}]}
+GOOD, BAD = build_model("v1"), build_model("bad")
+MOVED = build_service(build_model("bad", ("http", 9000)))
+SERIES = {
+    "a port": (build_service(GOOD), MOVED),
+    "a name": (build_service(GOOD), build_service(build_model("bad", name="blue"))),
+    "a model and a plan": (build_service(GOOD), build_service(BAD), build_service(BAD, PLAN)),
+    "the same in Knative mode": tuple(
+        build_service(*spec, "Knative") for spec in ((GOOD, None), (BAD, None), (BAD, PLAN))
+    ),
+    "a promotion under a plan": (build_service(GOOD, PLAN), build_service(BAD, PLAN)),
+}
+
+
+def save(obj, path="m.yaml"):
+    write({path: yaml.safe_dump(obj)})
+
+
+def merge_all(*versions, path="m.yaml"):
+    """Commit each version to main, and begin a branch."""
+    git("checkout", "-q", "main")
+    for obj in versions:
+        save(obj, path)
+        commit()
+    git("checkout", "-qB", "change")
+
+
+@pytest.mark.parametrize("series", SERIES)
+def test_a_revert_passes(series):
+    start(SETUP)
+    merge_all(*SERIES[series])
+    save(SERIES[series][0])
+    done = run("check")
+    assert done.code == 0, done.out
+
+
+def test_a_version_that_another_environment_had_is_no_revert():
+    start({PROJECT: SETUP[PROJECT]})
+    for name in ("staging", "prod"):
+        write({f"{name}/kustomization.yaml": "resources: [m.yaml, runtime.yaml]"})
+        write({f"{name}/runtime.yaml": RUNTIME})
+        save(build_service(GOOD), f"{name}/m.yaml")
+    merge_all(MOVED, build_service(GOOD), path="staging/m.yaml")
+    save(MOVED, "staging/m.yaml")
+    assert run("check").code == 0
+    save(MOVED, "prod/m.yaml")
+    done = run("check")
+    assert (done.code, done.out.count("[IC7215]")) == (1, 1), done.out
+
+
+def test_only_the_annotation_passes_a_refused_edit():
+    start(SETUP | {"m.yaml": yaml.safe_dump(build_service(GOOD))})
+    save(MOVED)
+    done = run("check")
+    assert (done.code, "Ingressctl-Accept" in done.out) == (1, False)
+    save(allow(MOVED, find_consent(done.out)))
+    assert run("check").code == 0
+
+
+def test_no_token_is_offered_for_a_leak_that_the_webhook_refuses():
+    start(SETUP | {"m.yaml": yaml.safe_dump(build_service(GOOD))})
+    labels = {"networking.kserve.io/visibility": "ClusterLocal"}
+    save(apply_merge_patch(build_service(GOOD), {"metadata": {"labels": labels}}))
+    done = run("check")
+    assert (done.code, "[IC1110]" in done.out) == (1, True)
+    assert not re.search("Ingressctl-Accept|--accept", done.out)

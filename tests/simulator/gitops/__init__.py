@@ -1,0 +1,1 @@
+"""Histories in which a deployer applies a Git repository."""

@@ -350,6 +350,7 @@ def apply_flags(plan: ManagerConfig, flags: XdsFlags) -> ManagerConfig:
         ),
         ignore_http_option=flags.gateway_ignore_http_option,
         has_second_hop=flags.second_hop,
+        has_gateway_sidecar=flags.gateway_sidecar,
     )
     if flags.second_hop and PROVIDER not in plan.providers:
         raise CommandError.of("--second-hop needs the provider envoy", "add it to --providers")

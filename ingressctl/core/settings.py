@@ -63,6 +63,8 @@ class Settings(Record, dict=True):
     """Whether a preview assumes that the pods which a change starts become ready."""
     has_second_hop: bool = False
     """Whether other gateways forward to `gateway_service`; see `extensions.second_hop`."""
+    has_gateway_sidecar: bool = False
+    """Whether the built-in gateway's requests pass an Istio sidecar, which applies mesh routes."""
     has_llm_services: bool = False
     """Whether the controller watches LLMInferenceServices, to publish them at the model host."""
     has_sleep_hooks: bool = True

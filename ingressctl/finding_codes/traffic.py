@@ -302,10 +302,11 @@ TAG_NOT_FORWARDED = define(
     "the header {header} cannot select a version of {target} through the {caller}",
     "{remedy}; or call the tag's host",
 )
-"""Cause: A transformer and a graph's router make their own request to the predictor, and leave out
-the tag header unless they are told to forward it. Where ingressctl writes the route, it refuses a
-tagged request and names the tag's host. A graph that has no such route ignores the tag. The level
-is info for a transformer that does not declare the header.
+"""Cause: A transformer and KServe's graph router make their own request to the predictor, and leave
+out the tag header unless they are told to forward it. Or they call an address at which no route
+reads it. Where ingressctl writes the route, it refuses a tag that another version could answer. A
+graph that has no such route ignores the tag. The level is info for a transformer that does not
+declare the header.
 
 Example: The transformer declares the header, but calls a host at which no route reads it.
 
@@ -413,7 +414,8 @@ EXPLAINER_SKIPS_CANARY = define(
     "promote the canary to have its predictions explained",
 )
 """Cause: An explainer calls the predictor many times for one explanation, and a mix of two models'
-answers would explain neither. So its calls are not split.
+answers would explain neither. So its calls are not split. If ingressctl manages its pods, it calls
+a canary while that has all traffic.
 
 Example: The canary makes 10% of the predictions, and none of the explanations.
 

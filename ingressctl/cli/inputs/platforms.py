@@ -46,7 +46,7 @@ from ingressctl.reconcile.resources import rbac
 
 _PLATFORM_FIELDS = (
     *("beside_kserve", "kserve_alone", "kserve_release"),
-    *("compat", "has_second_hop", "ingress_classes", "provider"),
+    *("compat", "has_second_hop", "has_gateway_sidecar", "ingress_classes", "provider"),
 )
 """The fields of `Settings` that can differ between the two sides."""
 

@@ -7,12 +7,13 @@ from contextlib import suppress
 
 from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.kserve import route_labels
-from ingressctl.api.kserve.configmaps import LEGACY_MODES, ConfigError
+from ingressctl.api.kserve.configmaps import ConfigError
 from ingressctl.api.kserve.inferenceservices import (
     CLUSTER_LOCAL,
     KNATIVE_VISIBILITY,
     KSERVE_VISIBILITY,
 )
+from ingressctl.api.kserve.recorded_mode import read_mode
 from ingressctl.api.refs import Raw, kind_of, labels_of, ref_of
 from ingressctl.api.switches import Switch
 from ingressctl.core.kinds import INFERENCE_GRAPH
@@ -57,8 +58,7 @@ def is_enforced(obj: Raw, reader: Reader) -> bool:
     """Return whether a label or a sign removes the public routes of a service or graph."""
     if not can_withdraw(obj, reader):
         return False
-    mode = str(get_mapping(obj, "status").get("deploymentMode") or "")
-    mode = LEGACY_MODES.get(mode, mode)
+    mode = read_mode(obj.get("status"))
     if not mode:
         return is_marked_private(obj) or privacy_signs.find(obj, reader) is not None
     if mode == "Standard":

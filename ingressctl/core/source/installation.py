@@ -40,6 +40,7 @@ class InstalledController(Record):
     kserve_release: str = ""
     controllers: tuple[str, ...] = ()
     """The entries of --controllers, in lower case."""
+    has_gateway_sidecar: bool = False
     has_guard: bool = False
     activator_service: str = ""
     """The value of --activator-service, or "" for the default."""

@@ -8,7 +8,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
-from ingressctl.api.kserve.inferenceservices import TAG_ANNOTATION
+from ingressctl.api.kserve.inferenceservices import is_tag_routing_requested
 from ingressctl.api.refs import Ref, annotations_of
 from ingressctl.core.kinds import DEPLOYMENT
 from ingressctl.plan.describe import rollout_state, update_failures
@@ -18,7 +18,7 @@ from ingressctl.plan.describe.traffic_splits import Share
 
 def list_pending(description: Description) -> Iterator[str]:
     """Yield the reasons to keep waiting for a service's Standard-mode canaries at 0%."""
-    if annotations_of(description.obj).get(TAG_ANNOTATION) != "true":
+    if not is_tag_routing_requested(annotations_of(description.obj)):
         return
     for split in description.splits:
         for share in split.shares:

@@ -15,9 +15,10 @@ from ingressctl.api.formats.mappings import get_text
 from ingressctl.api.kinds import KNATIVE_SERVICE
 from ingressctl.api.knative import ingresses
 from ingressctl.api.kserve import rollout_pins, route_pins
-from ingressctl.api.kserve.configmaps import LEGACY_MODES, ConfigError
+from ingressctl.api.kserve.configmaps import ConfigError
 from ingressctl.api.kserve.inferenceservices import KIND as INFERENCE_SERVICE
 from ingressctl.api.kserve.inferenceservices import PREVIOUS_TAG, FieldTypeError, InferenceService
+from ingressctl.api.kserve.recorded_mode import read_mode
 from ingressctl.api.kserve.rollouts import Progress
 from ingressctl.api.records import Record, replace
 from ingressctl.api.refs import Raw, Ref, controller_ref, ref_of
@@ -309,9 +310,8 @@ def _list_stopped_shares(service: InferenceService) -> Iterator[Share]:
 
     Its revisions are deleted. The spec has the latest model, and the status the stable one.
     """
-    mode = get_text(service.status, "deploymentMode")
     is_stopped = conditions.get_status(service.status, "Stopped") == "True"
-    if not is_stopped or LEGACY_MODES.get(mode, mode) != "Knative":
+    if not is_stopped or read_mode(service.status) != "Knative":
         return
     stable = read_saved_predictor(service.status)
     percent = service.spec.predictor.canaryTrafficPercent

@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 from ingressctl.api.formats import urls
-from ingressctl.api.formats.mappings import get_mapping, get_text
+from ingressctl.api.formats.mappings import get_text
 from ingressctl.api.kserve import inferenceservices
 from ingressctl.api.kserve.releases import Feature
 from ingressctl.api.refs import Ref
-from ingressctl.core import naming, presence
+from ingressctl.core import backends, naming, presence
 from ingressctl.core.kinds import KNATIVE_SERVICE, VIRTUAL_SERVICE
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.table import Request
@@ -19,13 +19,10 @@ from ingressctl.plan.routing.host_tables import HostTables
 
 def describe_absent_component(service: Ref, reader: Reader) -> str:
     """Return a message if a Service is named after a component that its model does not have."""
-    name, _, component = service.name.rpartition("-")
-    ref = Ref(*inferenceservices.KIND, service.namespace, name)
-    model = reader.get(ref) if component in inferenceservices.OPTIONAL_COMPONENTS else None
-    is_absent = (
-        model and not get_mapping(model, "spec").get(component) and not reader.exists(service)
-    )
-    return f"{ref} has no {component}" if is_absent else ""
+    found = backends.identify(service, reader)
+    if found is None or found.role != "former" or found.is_predictor or reader.exists(service):
+        return ""
+    return f"{found.owner} has no {found.component}"
 
 
 def find_remedy(

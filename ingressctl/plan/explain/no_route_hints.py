@@ -16,6 +16,7 @@ from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.kserve import inferenceservices
 from ingressctl.api.kserve.inferencegraphs import KIND as GRAPH
 from ingressctl.api.kserve.inferenceservices import KIND, STOP_ANNOTATION
+from ingressctl.api.kserve.recorded_mode import read_mode
 from ingressctl.api.refs import Kind, Raw, Ref, owner_of, ref_of
 from ingressctl.core import finding_facts, findings, losses, presence
 from ingressctl.core.kinds import SERVICE
@@ -237,7 +238,7 @@ def check_internal_domain(request: Request, reader: Reader) -> Iterator[Finding]
         if (service := inferenceservices.parse_lenient(obj)) is None:
             continue
         found = internal_domain.check_service(service, reader)
-        if found is not None and service.status.get("deploymentMode") not in STANDARD_MODES:
+        if found is not None and read_mode(service.status) != "Standard":
             yield found
 
 

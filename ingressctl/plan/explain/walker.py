@@ -166,6 +166,8 @@ class Walker:
             sent = Request(request.method, host, hop.path, headers, entry)
             if scheme := self._topology.service_ports.get(entry, {}).get(split.port):
                 sent = replace(sent, scheme=scheme, port=split.port)
+            if not entry and (meshed := self._enter_sidecar(request, sent, split)):
+                entry, sent = MESH, meshed
             refusal = refusals.get(split) if refusals else None
             is_loop, then = False, None
             if entry and share and not (hop.location or refusal):
@@ -186,6 +188,20 @@ class Walker:
             return split
         ref = cluster_dns.follow_alias(split.target.ref, self._topology.reader)
         return split if ref.name == split.target.name else replace(split, target=Service(*ref[2:]))
+
+    def _enter_sidecar(
+        self, received: Request, sent: Request, split: WeightedBackend
+    ) -> Request | None:
+        """Return a request that leaves the second hop, if its sidecar applies a mesh route.
+
+        Envoy exempts its requests from those routes, unless its rule rewrites the Host.
+        """
+        has_sidecar = self._topology.reader.settings.has_gateway_sidecar
+        is_rewritten = sent.host != received.host
+        if not (has_sidecar and is_rewritten and self._topology.is_second_hop(received.entry)):
+            return None
+        meshed = replace(sent, entry=MESH, port=split.port)
+        return meshed if isinstance(self._match(meshed, None)[1], Hop) else None
 
     def _find_only_table(self, table: Table, split: WeightedBackend, sent: Request) -> Table | None:
         """Return Istio's routes if a VirtualService forwards to a gateway that has no others."""

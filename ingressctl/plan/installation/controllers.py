@@ -90,6 +90,7 @@ def adopt_gateway(settings: Settings, controller: InstalledController) -> Settin
     return replace(
         settings,
         has_second_hop=rbac.SECOND_HOP in controller.features,
+        has_gateway_sidecar=controller.has_gateway_sidecar,
         gateway_service=controller.gateway_service or settings.gateway_service,
         gateway_internal_service=controller.gateway_internal_service
         or settings.gateway_internal_service,
@@ -133,6 +134,7 @@ def parse(deployment: Raw) -> InstalledController:
         ),
         gateway_service=flags.get("gateway-service"),
         gateway_internal_service=flags.get("gateway-internal-service"),
+        has_gateway_sidecar=flags.has("gateway-sidecar"),
         has_guard=flags.has("mass-change-guard"),
         activator_service=flags.get("activator-service"),
         self_signed_secret=flags.get("self-signed-secret"),

@@ -105,6 +105,7 @@ def build_deployment(release: Release) -> Raw:
         args.append("--dry-run")
     if get_mapping(values, "gateway", "secondHop").get("enabled"):
         args.append("--second-hop")
+        args += ["--gateway-sidecar"] if get_text(values, "mesh", "mode") == "sidecar" else []
     return {
         "apiVersion": "apps/v1",
         "kind": "Deployment",

@@ -6,11 +6,11 @@ import math
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from itertools import compress
 
-from ingressctl.api.annotations import keys
-from ingressctl.api.formats.mappings import get_text
+from ingressctl.api.annotations.tag_header import read_tag_header
 from ingressctl.api.knative.ingresses import HASH_HEADER
-from ingressctl.api.kserve.configmaps import LEGACY_MODES, IngressConfig
-from ingressctl.api.kserve.inferenceservices import DEFAULT_TAG_HEADER, format_inference_paths
+from ingressctl.api.kserve.configmaps import IngressConfig
+from ingressctl.api.kserve.inferenceservices import format_inference_paths
+from ingressctl.api.kserve.recorded_mode import read_mode
 from ingressctl.api.records import Record, replace
 from ingressctl.api.refs import Raw, Ref, annotations_of, ref_of
 from ingressctl.core.results.outcome import Finding
@@ -166,7 +166,7 @@ class Planner:
 
     def _iter_tag_headers(self, probe: Probe) -> Iterator[Probe]:
         annotations = annotations_of(self._reader.get(probe.url.service) or {})
-        header = annotations.get(keys.TAG_HEADER) or DEFAULT_TAG_HEADER
+        header = read_tag_header(annotations)
         shares = dict(probe.expected.variants)
         for tag in dict(probe.expected.tags) or shares:
             variant = probe.expected.resolve(tag)
@@ -242,9 +242,8 @@ class Planner:
 
     def _is_moving(self, obj: Raw) -> bool:
         """Other kinds than KServe's have no mode, and stay with their ingress class."""
-        mode = get_text(obj, "status", "deploymentMode")
         by_mode = self._ingress.additionalProviders
-        return LEGACY_MODES.get(mode, mode) in {name for name in by_mode if by_mode[name]}
+        return read_mode(obj.get("status")) in {name for name in by_mode if by_mode[name]}
 
     def _get_gateways(self, obj: Raw) -> set[Gateway]:
         return self._finder.gateways.get(ref_of(obj), set())

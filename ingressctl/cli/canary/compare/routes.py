@@ -5,12 +5,12 @@ from __future__ import annotations
 from collections.abc import Iterator
 from urllib.parse import urlsplit
 
-from ingressctl.api.annotations.keys import TAG_HEADER
+from ingressctl.api.annotations.tag_header import read_tag_header
 from ingressctl.api.formats.mappings import get_text
 from ingressctl.api.kserve.inferenceservices import (
-    DEFAULT_TAG_HEADER,
     TAG_ANNOTATION,
     InferenceService,
+    is_tag_routing_requested,
 )
 from ingressctl.api.refs import annotations_of
 from ingressctl.cli.canary.target import Target
@@ -68,13 +68,13 @@ def _list_published(target: Target, state: Description, share: Share) -> Iterato
     """Yield a route from the status, for a user who cannot read the runtimes or configuration."""
     annotations = annotations_of(state.obj)
     routes = target.context.settings.controller.routes
-    has_tags = annotations.get(TAG_ANNOTATION) == "true" and routes.routes_standard_tags
+    has_tags = is_tag_routing_requested(annotations) and routes.routes_standard_tags
     address, header = share.url, ""
     if not share.is_revision and has_tags:
         is_entry = InferenceService(state.obj).entry == "predictor"
         field = ("url",) if is_entry else ("components", "predictor", "url")
         address = get_text(state.obj, "status", *field)
-        header = annotations.get(TAG_HEADER, DEFAULT_TAG_HEADER)
+        header = read_tag_header(annotations)
     url = urlsplit(address)
     if url.netloc:
         yield TagRoute(

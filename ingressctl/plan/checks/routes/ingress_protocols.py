@@ -10,6 +10,7 @@ from collections.abc import Iterator
 
 from ingressctl.api.kserve import inferenceservices
 from ingressctl.api.refs import Raw, Ref
+from ingressctl.core import backends
 from ingressctl.core.kinds import INGRESS
 from ingressctl.core.model import Service, WeightedBackend
 from ingressctl.core.results.outcome import Finding
@@ -72,8 +73,10 @@ def _has_selector(service: Ref, context: CheckContext) -> bool:
 
 
 def _declares_grpc(model: Ref, service: Ref, context: CheckContext) -> bool:
-    predictor = get_spec(context.snapshot.get(model) or {}).get("predictor") or {}
-    return service.name.endswith("-predictor") and any(
+    obj = context.snapshot.get(model)
+    found = backends.identify_own(obj, service.name) if obj else None
+    predictor = get_spec(obj or {}).get("predictor") or {}
+    return bool(found and found.is_predictor) and any(
         isinstance(part, dict) and part.get("ports") and "grpc" in str(part.get("protocolVersion"))
         for part in predictor.values()
     )

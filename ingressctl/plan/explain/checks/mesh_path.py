@@ -6,9 +6,8 @@ from collections.abc import Iterator
 
 from ingressctl.api.knative import ports
 from ingressctl.api.knative.names import build_deployment_name
-from ingressctl.api.kserve.inferenceservices import COMPONENTS
 from ingressctl.api.refs import Raw, Ref, annotations_of, labels_of, ref_of
-from ingressctl.core import naming
+from ingressctl.core import backends, naming
 from ingressctl.core.kinds import (
     AUTHORIZATION_POLICY,
     DEPLOYMENT,
@@ -29,7 +28,6 @@ from ingressctl.providers.istio import gateways as istio_gateways
 from ingressctl.providers.istio import mesh
 from ingressctl.providers.istio.mesh import Pods
 from ingressctl.providers.istio.workloads import ROOT_NAMESPACE, Workload
-from ingressctl.reconcile.resources.kinds import INFERENCE_SERVICE
 
 JOIN_MESH = "set the chart's mesh.mode to sidecar or ambient"
 _USE_WAYPOINT = (
@@ -172,9 +170,6 @@ def _list_pod_metadata(service: Ref, reader: Reader) -> Iterator[Raw]:
     if owner := knative_services.find_revision_owner(service, reader.snapshot):
         yield get_spec(owner).get("template") or {}
         return
-    prefix, _, component = service.name.rpartition("-")
-    while prefix and component in COMPONENTS:  # a canary's name may follow the service's
-        if owner := reader.get(Ref(*INFERENCE_SERVICE, service.namespace, prefix)):
-            yield from (owner, {"metadata": get_spec(owner).get(component) or {}})
-            return
-        prefix = prefix.rpartition("-")[0]
+    found = backends.identify(service, reader)
+    if found and found.component and found.role != "alias" and (owner := reader.get(found.owner)):
+        yield from (owner, {"metadata": get_spec(owner).get(found.component) or {}})

@@ -5,9 +5,9 @@ from __future__ import annotations
 import re
 from typing import NamedTuple
 
-from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.formats.spelling import build_word_pattern
-from ingressctl.api.kserve import configmaps, inferencegraphs, inferenceservices
+from ingressctl.api.kserve import inferencegraphs, inferenceservices
+from ingressctl.api.kserve.recorded_mode import read_mode
 from ingressctl.api.refs import Raw, Ref, controller_of, ref_of
 from ingressctl.core import backends
 from ingressctl.core.kinds import KNATIVE_SERVICE
@@ -105,5 +105,4 @@ def find_component(leaf: Leaf, service: Ref, snapshot: Snapshot) -> str:
 
 def is_standard(obj: Raw) -> bool:
     """Return whether a reconciled service or graph is in Standard mode."""
-    mode = str(get_mapping(obj, "status").get("deploymentMode"))
-    return configmaps.LEGACY_MODES.get(mode, mode) == "Standard"
+    return read_mode(obj.get("status")) == "Standard"

@@ -8,13 +8,14 @@ from contextlib import suppress
 from ingressctl.api.formats.mappings import get_mapping, list_items
 from ingressctl.api.kserve.configmaps import ConfigError
 from ingressctl.api.kserve.inferenceservices import InferenceService
+from ingressctl.api.kserve.recorded_mode import read_mode
 from ingressctl.core.snapshot import Reader
 from ingressctl.plan.describe.tag_routes import TagRoute
 from ingressctl.plan.explain.hints import addressees
 from ingressctl.plan.explain.hints.hint import Hint
 from ingressctl.plan.explain.hints.tag_selectors import TagSelector
 from ingressctl.plan.explain.model import Leaf
-from ingressctl.sources.kserve.inferenceservice.tags import names, transformers
+from ingressctl.sources.kserve.inferenceservice.tags import transformers
 from ingressctl.sources.kserve.inferenceservice.workloads import split_bypass
 
 
@@ -89,7 +90,7 @@ def explain_caller(
 def find_forwarding_remedy(service: InferenceService, reader: Reader) -> str:
     """Return what a tag needs to pass the service's transformer, or ""."""
     with suppress(ConfigError):  # has its own finding
-        return transformers.describe_remedy(service, names.get_mode(service), reader)
+        return transformers.describe_remedy(service, read_mode(service.status), reader)
     return ""
 
 

@@ -202,7 +202,7 @@ def name_variants(service: InferenceService) -> dict[str, str]:
 
 
 def _list_tags(service: InferenceService) -> tuple[str, ...]:
-    return (STABLE_TAG, *(str(canary.predictor.name) for canary in service.canaries))
+    return (STABLE_TAG, *service.list_variant_names())
 
 
 def _has_annotation(service: InferenceService, is_standard: bool) -> bool:

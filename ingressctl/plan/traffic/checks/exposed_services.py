@@ -5,8 +5,9 @@ from __future__ import annotations
 from collections.abc import Collection, Iterator
 
 from ingressctl.api.formats import urls
-from ingressctl.api.formats.mappings import get_text
+from ingressctl.api.formats.mappings import get_mapping, get_text
 from ingressctl.api.kserve import inferencegraphs, inferenceservices
+from ingressctl.api.kserve.recorded_mode import read_mode
 from ingressctl.api.refs import Raw, Ref, labels_of, owner_of, ref_of
 from ingressctl.core import remedies
 from ingressctl.core.access import policy
@@ -124,7 +125,7 @@ def _list_urls(addresses: set[str], owner: Raw | None) -> str:
 def _suggest_closing(service: Ref, reader: Reader) -> str:
     """Name the label that KServe reads, and the objects that it leaves in any case."""
     obj = reader.get(service) or {}
-    if get_text(obj, "status", "deploymentMode") not in ("Standard", "RawDeployment"):
+    if read_mode(get_mapping(obj, "status")) != "Standard":
         if has_knative_local_label(obj):
             return _suggest_for_labeled(obj, reader)
         return f"label it {inferenceservices.KNATIVE_VISIBILITY}=cluster-local"

@@ -12,7 +12,7 @@ from ingressctl.api.admission.graphs import locations
 from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.kserve import inferencegraphs, inferenceservices
 from ingressctl.api.refs import Raw, Ref, annotations_of, is_alias, labels_of, ref_of
-from ingressctl.core import naming, presence
+from ingressctl.core import backends, naming, presence
 from ingressctl.core.kinds import SERVICE
 from ingressctl.core.model import Service
 from ingressctl.core.results.outcome import Finding
@@ -100,7 +100,8 @@ def _describe_missing(service: Ref, port: int, reader: Reader) -> Failure | None
         return None
     model = reader.get(Ref(*inferenceservices.KIND, service.namespace, service.name))
     if model is None:
-        if presence.is_missing(service, reader, port=port):
+        found = backends.identify(service, reader)
+        if (found and found.role == "former") or presence.is_missing(service, reader, port=port):
             return Failure(f"there is no {service}", f"correct the host, or {_USE_NAME}")
         return None
     # The URL names an InferenceService, which may have its address at another Service.

@@ -66,7 +66,7 @@ def _refuses_ignored_tag(change: TrafficChange, before: RoutingState, after: Rou
     if change.kind != "lost" or request is None or old is None or not request.headers:
         return False
     services = [change.owner]
-    if change.owner.group_kind == INFERENCE_GRAPH:  # it refuses the tags of the services it calls
+    if change.owner.group_kind != inferenceservices.KIND:  # a graph or a mapping calls others
         services = list(map(ref_of, after.reader.list(inferenceservices.KIND)))
     headers = set()
     for service in services:

@@ -8,9 +8,10 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.kserve import inferenceservices
-from ingressctl.api.kserve.inferenceservices import OPTIONAL_COMPONENTS, format_inference_paths
+from ingressctl.api.kserve.inferenceservices import format_inference_paths
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, kind_of, ref_of
+from ingressctl.core import backends
 from ingressctl.core.deferred import DeferredModule
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.source.checks import CheckContext
@@ -252,8 +253,8 @@ def _check_timeout(route: Ref, leaf: Leaf, model: Raw) -> Finding | None:
 
 def _find_component(leaf: Leaf, model: Raw) -> str:
     """Return the component at which a request ends, by the name of its Service."""
-    suffix = leaf.service.name.removeprefix(ref_of(model).name) if leaf.service else ""
-    return next((name for name in OPTIONAL_COMPONENTS if name in suffix), "predictor")
+    found = backends.identify_own(model, leaf.service.name) if leaf.service else None
+    return found.component if found and found.component else "predictor"
 
 
 def _find_timeout(leaf: Leaf) -> _Timeout | None:

@@ -6,6 +6,7 @@ from collections.abc import Iterator, Mapping
 
 from ingressctl.api.kserve import configmaps
 from ingressctl.api.kserve.inferenceservices import KIND, FieldTypeError, InferenceService
+from ingressctl.api.kserve.recorded_mode import read_mode
 from ingressctl.api.refs import Raw, Ref
 from ingressctl.core.installed import find_traits
 from ingressctl.core.kinds import CONFIG_MAP
@@ -52,8 +53,7 @@ class KServeContext(CheckContext):
         """Return the resolved deployment mode, or "" if it could not be resolved."""
         result = self.steps.get(service.ref)
         status = (result.outcome.status if result else None) or service.status
-        mode = str(status.get("deploymentMode") or "")
-        return configmaps.LEGACY_MODES.get(mode, mode)
+        return read_mode(status)
 
     def get_provider(self, service: InferenceService) -> str:
         """Return the name of the provider that routes the service, or ""."""

@@ -10,8 +10,8 @@ from urllib.parse import urlsplit
 
 from ingressctl.api import calls
 from ingressctl.api.calls import Call
-from ingressctl.api.formats.mappings import get_text
 from ingressctl.api.kserve.inferenceservices import KIND, InferenceService
+from ingressctl.api.kserve.recorded_mode import read_mode
 from ingressctl.api.refs import Ref
 from ingressctl.core import backends, naming
 from ingressctl.core.kinds import KNATIVE_SERVICE
@@ -67,7 +67,7 @@ def _is_bare_gateway_host(call: Call, context: KServeContext) -> bool:
     if context.snapshot.get(Ref(*KNATIVE_SERVICE, *call.target[2:])) or _is_alias(call, context):
         return True
     other = context.snapshot.get(Ref(*KIND, *call.target[2:]))
-    return get_text(other, "status", "deploymentMode") in ("Knative", "Serverless")
+    return other is not None and read_mode(other.get("status")) == "Knative"
 
 
 def _is_alias(call: Call, context: KServeContext) -> bool:

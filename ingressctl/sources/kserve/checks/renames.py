@@ -8,7 +8,7 @@ from typing import Any
 
 from ingressctl.api.kserve.inferenceservices import InferenceService
 from ingressctl.api.refs import Raw, Ref, labels_of
-from ingressctl.core import naming
+from ingressctl.core import backends, naming
 from ingressctl.core.kinds import HTTP_ROUTE, INGRESS, KNATIVE_SERVICE, VIRTUAL_SERVICE
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Kind
@@ -46,14 +46,10 @@ def _find_renames(service: InferenceService, owned: Iterable[Raw]) -> Iterator[t
         old = str(obj["metadata"]["name"])
         if old in names:
             continue
-        component = str(labels_of(obj).get("component") or _parse_component(old, service))
+        found = backends.identify_own(service.raw, old)
+        component = labels_of(obj).get("component") or (found.component if found else "")
         if component in names.values():
             yield old, service.object_name(component)
-
-
-def _parse_component(name: str, service: InferenceService) -> str:
-    rest = name.removeprefix(service.name).removesuffix("-default")
-    return rest.rpartition("-")[2]
 
 
 def _report_rename(

@@ -5,6 +5,7 @@ from __future__ import annotations
 from urllib.parse import urlsplit
 
 from ingressctl.api.kserve import configmaps
+from ingressctl.api.kserve.recorded_mode import read_mode
 from ingressctl.api.refs import Raw, kind_of
 from ingressctl.api.schemas import statuses
 from ingressctl.api.switches import Switch
@@ -25,7 +26,7 @@ def find_current_hosts(obj: Raw, reader: Reader) -> tuple[str, frozenset[str]]:
     if not claimed:
         return "", frozenset()
     status = statuses.sanitize(obj).get("status") or {}
-    is_knative = status.get("deploymentMode") in ("Knative", "Serverless", "ModelMesh")
+    is_knative = read_mode(status) in ("Knative", "ModelMesh")
     domains = configuration.list_knative_domains(reader) if is_knative else (ingress.ingressDomain,)
     reported = urlsplit(status.get("url", ""))
     candidates = ("" if reported.path.strip("/") else reported.netloc, claimed[0])

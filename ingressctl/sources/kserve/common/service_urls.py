@@ -11,6 +11,7 @@ from collections.abc import Iterable
 
 from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.kserve import inferenceservices
+from ingressctl.api.kserve.derived_names import ALIAS_SUFFIX
 from ingressctl.api.kserve.inferenceservices import format_inference_paths
 from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.api.schemas import shapes
@@ -56,7 +57,7 @@ def resolve_url(namespace: str, name: str, path: str, reader: Reader) -> str:
         raise TargetError("ServiceNotReady", text, waits=True)
     if "workloads" not in reader.settings.write:  # KServe's routers do not move to the alias
         predictor = inferenceservices.InferenceService(obj).object_name("predictor")
-        address = str(address).replace(f"//{name}-incluster.", f"//{predictor}.")
+        address = str(address).replace(f"//{name}{ALIAS_SUFFIX}.", f"//{predictor}.")
     return f"{str(address).rstrip('/')}{path or resolve_path(obj, reader)}"
 
 

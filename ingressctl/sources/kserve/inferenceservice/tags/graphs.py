@@ -12,6 +12,7 @@ from ingressctl.api import calls
 from ingressctl.api.formats import urls
 from ingressctl.api.formats.mappings import get_mapping, get_text, list_items
 from ingressctl.api.kserve.inferenceservices import InferenceService
+from ingressctl.api.kserve.recorded_mode import read_mode
 from ingressctl.api.refs import Raw, Ref
 from ingressctl.core import backends, callers
 from ingressctl.core.backends import Identity
@@ -148,7 +149,7 @@ def _build_rules(
 def _list_delivered(step: TaggedStep, reader: Reader) -> frozenset[str]:
     """Return the tags whose version answers a step although no route reads the header."""
     service, called = step.service, _resolve(step, reader)
-    if names.get_mode(service) != "Standard":
+    if read_mode(service.status) != "Standard":
         if called.role == "tag" and called.component == "predictor":
             return frozenset((called.variant,))
         is_fixed = called.role == "revision" and called.component == "predictor"
@@ -176,7 +177,7 @@ def _resolve(step: TaggedStep, reader: Reader) -> Identity:
 def _check_address(step: TaggedStep, reader: Reader) -> str:
     """Return the fix if the header selects nothing at a step's address, or else ""."""
     service, called = step.service, _resolve(step, reader)
-    mode = names.get_mode(service)
+    mode = read_mode(service.status)
     if called.role == "address" or (called.role == "alias" and mode != "Standard"):
         return ""
     name = service.name
@@ -205,7 +206,7 @@ def _has_own_host(reader: Reader) -> bool:
 
 
 def _has_canary(service: InferenceService) -> bool:
-    if names.get_mode(service) == "Knative":
+    if read_mode(service.status) == "Knative":
         return len({get_text(item, "revisionName") for item in _list_targets(service)}) > 1
     return bool(service.canaries)
 
@@ -216,7 +217,7 @@ def _list_targets(service: InferenceService) -> list[Raw]:
 
 def _list_hosts(service: InferenceService, reader: Reader) -> dict[str, str]:
     """Return the host of each tag that is not private."""
-    if names.get_mode(service) == "Standard":
+    if read_mode(service.status) == "Standard":
         public = names.read(service, "Standard", reader).hosts
         return {**names.list_service_hosts(service, service.canaries, reader), **public}
     predictor = service.object_name("predictor")

@@ -11,7 +11,6 @@ from collections.abc import Iterable
 
 from ingressctl.api.annotations.tag_header import read_tag_header
 from ingressctl.api.formats.mappings import list_items
-from ingressctl.api.kserve.configmaps import LEGACY_MODES
 from ingressctl.api.kserve.inferenceservices import (
     KIND,
     STABLE_TAG,
@@ -52,12 +51,6 @@ def read(service: InferenceService, mode: str, reader: Reader) -> Tags:
         except naming.InvalidNameError as error:
             findings.append(_report_invalid_host(service, tag, str(error), header))
     return Tags(is_enabled, components, header, hosts, tuple(findings))
-
-
-def get_mode(service: InferenceService) -> str:
-    """Return the deployment mode that the service's status reports, or ""."""
-    mode = str(service.status.get("deploymentMode") or "")
-    return LEGACY_MODES.get(mode, mode)
 
 
 def list_stable_tags(service: InferenceService, status: Raw) -> tuple[str, ...]:

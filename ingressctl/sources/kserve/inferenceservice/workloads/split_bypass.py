@@ -17,6 +17,7 @@ from ingressctl.api.refs import Raw, Ref, annotations_of, labels_of
 from ingressctl.api.switches import Switch
 from ingressctl.api.traffic import FULL_PERCENT
 from ingressctl.core import callers, control_annotations
+from ingressctl.core.access import policy
 from ingressctl.core.installed import suggest_providers
 from ingressctl.core.kinds import DEPLOYMENT
 from ingressctl.core.model import MESH, Host, HostGroup, Route
@@ -291,8 +292,8 @@ def _check_caller(
 
 def is_meshed(service: InferenceService, split: Split, caller: Call | None, reader: Reader) -> bool:
     """Return whether the mesh's route splits a caller's requests. None is any pod beside it."""
-    if not split.has_mesh_route or (caller and caller.kind == "mapping"):
-        return False  # no mesh splits a gateway's requests
+    if not split.has_mesh_route:
+        return False
     return has_proxy(service, caller, reader) and not _is_mesh_route_refused(service, split, reader)
 
 
@@ -300,6 +301,9 @@ def has_proxy(service: InferenceService, caller: Call | None, reader: Reader) ->
     """Return whether a mesh's routes apply to a caller. None is any pod beside the service."""
     if caller is None:
         return in_cluster.applies_mesh_routes(service, {}, {}, reader)
+    if caller.kind == "mapping":  # no gateway has a sidecar, except for the second hop
+        is_forwarded = reader.settings.has_second_hop and policy.requires_credentials(service.raw)
+        return is_forwarded and reader.settings.has_gateway_sidecar
     obj = service.raw if caller.ref == service.ref else reader.get_manifest(caller.ref) or {}
     if caller.is_component:
         owner = parse_lenient(obj)

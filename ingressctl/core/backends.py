@@ -91,7 +91,7 @@ def identify_call(call: Call, reader: Reader) -> Identity | None:
 def iter_identities(target: Ref, reader: Reader) -> Iterator[Identity]:
     """Yield all that a Service or a named object may lead to, with the most likely first."""
     if target.group_kind != SERVICE:
-        if reader.exists(target):
+        if reader.get_manifest(target):
             yield Identity(target)
         return
     for _ in range(_MAX_ALIASES):
@@ -247,5 +247,5 @@ def _iter_by_selector(service: Ref, selector: Raw, reader: Reader) -> Iterator[I
         yield from _iter_by_name(service._replace(name=app.removeprefix(APP_PREFIX)), reader)
     for kind, label in _OWNER_LABELS.items():
         owner = Ref(*kind, service.namespace, get_text(selector, label))
-        if owner.name and reader.exists(owner):
+        if owner.name and reader.get_manifest(owner):
             yield Identity(owner, "pods", get_text(selector, "component"), service=service.name)

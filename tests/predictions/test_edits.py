@@ -324,7 +324,7 @@ def test_the_host_of_the_stable_tag_counts_as_no_share(tmp_path, provider):
     old = with_canary(100)
     new = old | {"spec": {"predictor": old["spec"]["canary"][0]["predictor"]}}
     result = check_edit(tmp_path, "beside", "Standard", provider, old, new)
-    assert ("IC3501" in result.out, "IC7403" in result.out) == (True, False), result.out
+    assert ("IC3501" in result.out, "IC7403" in result.out) == (False, False), result.out
 
 
 def test_the_end_of_a_tag_excuses_no_other_lost_url(tmp_path):

@@ -7,17 +7,17 @@ image of an assumed runtime is only a guess. A backend whose model is not known 
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping
-from contextlib import suppress
 from typing import TYPE_CHECKING, NamedTuple
 
 from ingressctl.api.formats import masking
-from ingressctl.api.formats.mappings import get_list, get_mapping, get_text
+from ingressctl.api.formats.mappings import get_list, get_mapping, get_text, list_items
 from ingressctl.api.knative import names
 from ingressctl.api.knative.names import build_deployment_name
 from ingressctl.api.kserve import inferencegraphs, inferenceservices, model_names
-from ingressctl.api.kserve.inferenceservices import SOURCE_URI_ANNOTATION, InferenceService
+from ingressctl.api.kserve.inferenceservices import SOURCE_URI_ANNOTATION
 from ingressctl.api.kserve.pod_texts import STORAGE_PATH_PREFIX
 from ingressctl.api.refs import Kind, Raw, Ref, controller_ref, ref_of, uid_of
+from ingressctl.core import backends
 from ingressctl.core.deferred import DeferredModule
 from ingressctl.core.kinds import (
     DEPLOYMENT,
@@ -205,26 +205,25 @@ class ServedModels:
 
     def _is_router(self, revision: Service) -> bool:
         """Return whether a revision runs the router of a graph, which serves no model itself."""
-        name = revision.name.rpartition("-")[0]
-        return self._reader.exists(Ref(*inferencegraphs.KIND, revision.namespace, name))
+        found = backends.identify(revision.ref, self._reader)
+        return found is not None and found.owner.group_kind == inferencegraphs.KIND
 
     def _find_component(self, target: Service) -> Raw | None:
         """Return the spec of the InferenceService's component or canary that has this name."""
-        for obj in self._iter_prefixes(inferenceservices.KIND, target):
-            with suppress(ValueError):  # a malformed service has no backends
-                service = InferenceService(obj)
-                for name, _ in service.components:
-                    if service.object_name(name) == target.name:
-                        return get_mapping(obj, "spec", name)
-                written = get_list(obj.get("spec"), "canary")
-                for canary, spec in zip(service.canaries, written, strict=False):
-                    if service.canary_name(canary) == target.name:
-                        stable = get_mapping(obj, "spec", "predictor")
-                        return model_names.inherit_model(get_mapping(spec, "predictor"), stable)
+        found = backends.identify(target.ref, self._reader)
+        if found is None or found.service != target.name:
+            return None
+        spec = get_mapping(self._reader.get(found.owner), "spec")
+        if found.role == "component":
+            return get_mapping(spec, found.component)
+        for canary in list_items(spec, "canary") if found.role == "canary" else ():
+            if get_text(canary, "predictor", "name") == found.variant:
+                stable = get_mapping(spec, "predictor")
+                return model_names.inherit_model(get_mapping(canary, "predictor"), stable)
         return None
 
     def _iter_prefixes(self, kind: Kind, target: Service) -> Iterator[Raw]:
-        """Yield the objects whose name starts the target's, as iris does for iris-predictor."""
+        """Yield the objects whose name starts the target's, as iris does for its revision iris-v2."""
         name = target.name
         while name := name.rpartition("-")[0]:
             if obj := self._reader.get(Ref(*kind, target.namespace, name)):

@@ -223,7 +223,7 @@ class ServedModels:
         return None
 
     def _iter_prefixes(self, kind: Kind, target: Service) -> Iterator[Raw]:
-        """Yield the objects whose name starts the target's, as iris does for its revision iris-v2."""
+        """Yield the objects whose name starts the target's, as iris does for iris-v2."""
         name = target.name
         while name := name.rpartition("-")[0]:
             if obj := self._reader.get(Ref(*kind, target.namespace, name)):

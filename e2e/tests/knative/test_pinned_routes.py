@@ -80,7 +80,7 @@ def test_a_pin_at_rest_causes_no_write_and_no_webhook_call(bed, shell, service):
     assert client.is_ready(client.get(bed, "ksvc", service.predictor))
     time.sleep(REST_SECONDS)  # Knative has yet to record that the pod has gone
     before = count_requests(bed)
-    assert any("route-pins" in line for line in before)
+    assert any("-pins.ingressctl.dev" in line for line in before)
     time.sleep(REST_SECONDS)
     assert count_requests(bed) == before
 

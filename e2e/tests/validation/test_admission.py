@@ -135,8 +135,11 @@ class TestWhileServing:
 
 @pytest.mark.usefixtures("port")
 class TestWhileDown:
-    def test_only_services_and_model_pods_are_refused(self, bed):
-        for obj in (service("refused"), pod(labels=MODEL_LABEL)):
+    def test_only_plans_and_model_pods_are_refused(self, bed):
+        planned = service("refused")
+        planned["metadata"]["annotations"] = {"ingressctl.dev/rollout": "steps: [{weight: 100}]"}
+        assert create(bed, service("admitted"), "--dry-run=server")
+        for obj in (planned, pod(labels=MODEL_LABEL)):
             with pytest.raises(KubectlError, match="failed calling webhook"):
                 create(bed, obj)
         assert create(bed, pod())

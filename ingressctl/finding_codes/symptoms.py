@@ -116,6 +116,7 @@ TRACED = frozenset(
         codes.ROUTE_WITHOUT_GATEWAY,
         codes.RULE_ORDER_UNKNOWN,
         codes.SCHEME_DIFFERS_FROM_GATEWAY,
+        codes.TAG_NOT_FORWARDED,
         codes.UNREACHABLE_RULE,
     }
 )

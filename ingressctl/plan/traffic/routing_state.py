@@ -17,7 +17,7 @@ from ingressctl.core.model import Redirect, Service, SetHeaders, WeightedBackend
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.table import Hop, NoRoute, Request, Table, TableRule, VirtualHost
 from ingressctl.plan.describe import route_rows
-from ingressctl.plan.explain import uncertainty
+from ingressctl.plan.explain import mistaken_backends, uncertainty
 from ingressctl.plan.explain.checks import authorization, policy_rules
 from ingressctl.plan.explain.checks.outages import Outage, Outages
 from ingressctl.plan.explain.walker import Edge, Step, Walker
@@ -82,6 +82,7 @@ class RoutingState:
         self._outages = Outages(self.topology)
         self._has_guards = reader.has_any(policies.SECURITY) or reader.has_any(AUTHORIZATION_POLICY)
         self._gateway_pods = cache(partial(authorization.find_gateway_pods, reader=reader))
+        self._judge = cache(partial(mistaken_backends.judge, reader=reader))
         self.backend_changes: BackendChanges | None = None
         """Set on the later of two states, whose requests fail at the backends that were broken."""
         self.possible_outages: dict[tuple[Ref, str], Outage] = {}
@@ -247,10 +248,16 @@ class RoutingState:
         """Return whether a backend is certain to fail. An uncertain outage is only recorded."""
         if self.backend_changes and self.backend_changes.find_loss(edge.split):
             return True
+        if isinstance(hop := step.answer, Hop) and self._has_mistake(hop.rule, edge.split):
+            return True
         outage = self._outages.find(step, edge)
         if outage and not outage.is_certain:
             self.possible_outages[outage.service, outage.reason] = outage
         return bool(outage and outage.is_certain)
+
+    def _has_mistake(self, rule: TableRule, split: WeightedBackend) -> bool:
+        """Return whether a user's rule names a Service or a port that its model does not have."""
+        return self.find_owner(rule.source) == rule.source and self._judge(split) == "certain"
 
     def _resolve_undecided(self, request: Request) -> Destination | None:
         """Return an unknown backend if a rule that cannot be evaluated may serve the request."""

@@ -34,12 +34,12 @@ def report_loop(edge: Edge, rule: TableRule) -> Finding:
 
 def check_presence(split: WeightedBackend, route: Ref, reader: Reader) -> Iterator[Finding]:
     """Report a final backend whose Service or port is missing."""
-    if problem := _describe_missing_backend(split, reader):
+    if problem := describe_missing(split, reader):
         status = missing_services.UNAVAILABLE_STATUS
         yield Finding.of(codes.BACKEND_NOT_IN_INPUT, route, backend=problem, status=status)
 
 
-def _describe_missing_backend(split: WeightedBackend, reader: Reader) -> str:
+def describe_missing(split: WeightedBackend, reader: Reader) -> str:
     """Return a message if the Service or port is missing from a known namespace."""
     target = split.target
     if not isinstance(target, Service) or split.role in ("revision", "tag"):

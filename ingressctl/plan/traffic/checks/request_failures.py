@@ -6,11 +6,9 @@ from http import HTTPStatus
 from typing import NamedTuple
 from urllib.parse import urlsplit
 
-from ingressctl.api.formats import spelling
 from ingressctl.api.records import replace
-from ingressctl.api.refs import Raw, Ref, controller_of, ref_of
 from ingressctl.core import naming
-from ingressctl.core.kinds import INFERENCE_SERVICE, KNATIVE_SERVICE, SERVICE
+from ingressctl.core.kinds import INFERENCE_SERVICE, KNATIVE_SERVICE
 from ingressctl.core.results.probes import Scheme
 from ingressctl.core.source.checks import CheckContext
 from ingressctl.core.table import Hop, NoRoute, Request
@@ -22,8 +20,6 @@ from ingressctl.plan.traffic.checks.traced_urls import TracedUrl
 from ingressctl.plan.traffic.probes import WILDCARD_LABEL
 
 _MAX_REDIRECTS = 5
-_TYPO_SIMILARITY = 0.9
-"""Higher than for other suggestions, since the Services of all models have the same suffix."""
 
 
 class Failure(NamedTuple):
@@ -64,23 +60,6 @@ class FailureFinder:
         owner = self._context.get_owner(leaf.hops[-1].rule.source)
         is_generated = owner.group_kind == INFERENCE_SERVICE
         return self._check_missing_host(last.request, is_generated=is_generated)
-
-    def lacks_backend(self, leaf: Leaf, model: Raw | None) -> bool:
-        """Return whether a backend that the input lacks is certain to be missing in the cluster.
-
-        Another repository may define a Service, but not a port or a component of a model.
-        """
-        service, reader = leaf.service, self._context.reader
-        if not (service and leaf.branch and leaf.branch.status):
-            return False
-        ref = service.ref
-        is_model = model or reader.exists(Ref(*INFERENCE_SERVICE, *ref[2:]))
-        if is_model or dead_ends.describe_absent_component(ref, reader):
-            return True
-        kinds = (SERVICE, KNATIVE_SERVICE)
-        nearby = (obj for kind in kinds for obj in reader.list(kind, ref.namespace))
-        generated = (ref_of(obj).name for obj in nearby if controller_of(obj))
-        return bool(spelling.suggest(ref.name, generated, _TYPO_SIMILARITY))
 
     def _has_rules(self, request: Request) -> bool:
         """Return whether any path of a host has a rule. A gateway may list a host without one."""

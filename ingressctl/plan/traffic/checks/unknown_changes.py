@@ -7,6 +7,8 @@ from collections.abc import Iterator
 
 from ingressctl.api.formats.mappings import get_list, get_text
 from ingressctl.api.refs import Ref, controller_of, labels_of
+from ingressctl.core import backends
+from ingressctl.core.kinds import SERVICE
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.routing.network_policies import Pods
 from ingressctl.core.source.checks import get_spec
@@ -19,19 +21,19 @@ from ingressctl.plan.traffic.routing_state import RoutingState
 
 
 def check(
-    before: RoutingState, after: RoutingState, backends: BackendChanges
+    before: RoutingState, after: RoutingState, changes: BackendChanges
 ) -> tuple[Finding, ...]:
     """Return the findings for two states. Call it after they have been compared."""
     found = (
         *_report_unknown_changes(before, after),
-        *_report_unknown_backends(backends),
+        *_report_unknown_backends(changes),
         *_report_possible_outages(before, after),
     )
     return tuple(dict.fromkeys(found))
 
 
-def _report_unknown_backends(backends: BackendChanges) -> Iterator[Finding]:
-    for ref, reason in backends.unknown.items():
+def _report_unknown_backends(changes: BackendChanges) -> Iterator[Finding]:
+    for ref, reason in changes.unknown.items():
         yield Finding.of(codes.TRAFFIC_CHANGES_UNKNOWN, ref, text=reason)
 
 
@@ -52,6 +54,8 @@ def _report_possible_outages(before: RoutingState, after: RoutingState) -> Itera
     A policy is meant to keep some clients in the cluster out, so only those in the files count.
     """
     for key, outage in after.possible_outages.items():
+        if _is_of_other_application(outage.service, after):
+            continue
         if outage.is_any_client:
             known = dict(_iter_blocked_callers(outage.service, before))
             blocked = _iter_blocked_callers(outage.service, after)
@@ -64,6 +68,12 @@ def _report_possible_outages(before: RoutingState, after: RoutingState) -> Itera
         is_new = key not in before.possible_outages
         if is_edited or (is_new and before.reader.snapshot.get(outage.service)):
             yield Finding.of(codes.TRAFFIC_CHANGES_UNKNOWN, policies[0], text=outage.reason)
+
+
+def _is_of_other_application(ref: Ref, state: RoutingState) -> bool:
+    """Return whether an object is a Service that leads to no model."""
+    is_written = ref.group_kind == SERVICE and state.find_owner(ref) == ref
+    return is_written and backends.identify(ref, state.reader) is None
 
 
 def _iter_blocked_callers(service: Ref, state: RoutingState) -> Iterator[tuple[Ref, Finding]]:

@@ -21,7 +21,7 @@ from ingressctl.core.table import Hop, Request, VirtualHost
 from ingressctl.finding_codes import codes
 from ingressctl.plan.checks import knative_services
 from ingressctl.plan.describe import owner_chain, ready_state
-from ingressctl.plan.explain import pool_members
+from ingressctl.plan.explain import mistaken_backends, pool_members
 from ingressctl.plan.explain.checks import policy_rules
 from ingressctl.plan.explain.model import Attempt, Explanation, Leaf, iter_leaves
 from ingressctl.plan.explain.tracer import Tracer
@@ -82,14 +82,17 @@ class UrlChecker:
                     named = finding.with_args(request=f"a request to {url.request.bare_host}")
                     yield named.lower_if(self._is_allowed_with_credentials(url, request))
             elif _is_failure(finding, url) and not self._is_unrelated(finding, url, leaves):
-                is_certain = finding.code == codes.BACKEND_NOT_IN_INPUT and any(
-                    self._failures.lacks_backend(leaf, self._find_model(leaf)) for leaf in leaves
-                )
-                yield replace(finding, failed_urls=frozenset({url.url})) if is_certain else finding
+                is_shown = finding.code == codes.BACKEND_NOT_IN_INPUT and self._has_mistake(leaves)
+                yield replace(finding, failed_urls=frozenset({url.url})) if is_shown else finding
 
         # Check where the request ends.
         if not url.is_published or self._should_be_serving(url.subject):
             yield from self._report_first_failure(url, request, leaves)
+
+    def _has_mistake(self, leaves: Sequence[Leaf]) -> bool:
+        """Return whether a request ends at a model's Service that is probably misnamed."""
+        splits = (leaf.branch.split for leaf in leaves if leaf.branch)
+        return any(mistaken_backends.judge(split, self._context.reader) for split in splits)
 
     def _is_unrelated(self, finding: Finding, url: TracedUrl, leaves: Sequence[Leaf]) -> bool:
         """Return whether a finding is about another owner's route that only shares the host."""

@@ -31,6 +31,7 @@ from ingressctl.core.kinds import (
 from ingressctl.core.results.outcome import Finding, Origin
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Snapshot
+from ingressctl.core.status.route_status import is_kserve_kind
 from ingressctl.finding_codes import codes
 from ingressctl.plan.manifests import apply_notices, ownership, three_way_merge
 from ingressctl.plan.manifests.loader import Diagnostic, Document
@@ -143,20 +144,16 @@ class Overlay(Record):
 
     def revert(self) -> Overlay:
         """Return the overlay whose inputs are the base's own versions of these inputs."""
-        inputs = []
-        for item in self.inputs:
-            # A canary's earlier revisions are only assumed, and both versions need them.
-            history = {"status": item.obj["status"]} if self._has_history(item) else {}
-            if item.before:
-                inputs.append(
-                    replace(item, obj={**item.before, **history} if history else item.before)
-                )
-        return replace(self, deleted=frozenset(), duplicates=(), base_platform={}).with_inputs(
-            inputs
-        )
+        inputs = (replace(item, obj=item.before) for item in self.inputs if item.before)
+        reverted = replace(self, deleted=frozenset(), duplicates=(), base_platform={})
+        return reverted.with_inputs(inputs)
 
-    def _has_history(self, item: InputObject) -> bool:
-        return item.ref in self.simulated and "status" in item.obj
+    def add_base_defaults(self) -> Snapshot:
+        """Return the result, in which the base's other services have the defaults of admission."""
+        reviewed = self.base_simulation.reviews.keys() if self.base_simulation else set()
+        others = map(self.snapshot.get, sorted(reviewed - {item.ref for item in self.inputs}))
+        deployed = [self.get_deployed(obj) or obj for obj in others if obj and is_kserve_kind(obj)]
+        return self.snapshot.overlay(deployed) if deployed else self.snapshot
 
     @property
     def origins(self) -> dict[Ref, Origin]:

@@ -15,7 +15,7 @@ from ingressctl.plan.preview import attribution
 from ingressctl.plan.preview.attribution import SwitchIds
 from ingressctl.plan.preview.diff import Change
 from ingressctl.plan.preview.predicted_change import PredictedChange, list_causes
-from ingressctl.plan.simulate import dry_run, revision_history, workload_completion
+from ingressctl.plan.simulate import dry_run, workload_completion
 from ingressctl.reconcile.resources.kind_names import REFERRING_KINDS
 
 Switches = Literal["always", "takeover", "never"]
@@ -66,9 +66,7 @@ def _simulate(change: PredictedChange, compat: Compat, owners: frozenset[Ref]) -
     referrers = (ref for ref in change.steps_by_root if ref.group_kind in REFERRING_KINDS)
     only = _add_causes(owners.union(referrers), change)
     items = [change.written[ref] for ref in only if ref in change.written]
-    snapshot = dry_run.readmit(
-        items, revision_history.add_to_other_services(change.overlay), settings
-    )
+    snapshot = dry_run.readmit(items, change.overlay.add_base_defaults(), settings)
     return workload_completion.run(
         change.overlay,
         settings,

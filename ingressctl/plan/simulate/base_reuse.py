@@ -13,6 +13,7 @@ from datetime import datetime
 from functools import cache
 from itertools import takewhile
 
+from ingressctl.api.formats.mappings import omit_keys
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, owner_of, ref_of
 from ingressctl.core.provider import Provider
@@ -81,8 +82,14 @@ def _select_unchanged(
         if (only is None or root in only)
         and root in settings.fresh
         and root in base.settings.fresh
-        and _is_same_manifest(snapshot.get(root), base.start.get(root))
+        and _is_same_manifest(_read_manifest(root, snapshot), _read_manifest(root, base.start))
     }
+
+
+def _read_manifest(ref: Ref, snapshot: Snapshot) -> Raw | None:
+    """Return an object without the status that the base's simulation gave it."""
+    obj = snapshot.get(ref)
+    return obj and omit_keys(obj, "status")
 
 
 def _has_name_conflict(steps: tuple[ReconcileResult, ...]) -> bool:

@@ -1,8 +1,8 @@
 """Use a directory of manifests as the base of a comparison, in place of a cluster.
 
-Such a directory usually has no generated routes, so they are added as a cluster would have created
-them. Routes already in the directory are kept, and unowned ones are adopted by the service that
-would generate them. Objects exported from a cluster (with a UID or status) are not changed.
+Such a directory has no generated objects and no status, so both are added as a cluster would have
+stored them. Routes already in the directory are kept, and unowned ones are adopted by the service
+that would generate them. Objects exported from a cluster (with a UID or status) are not changed.
 """
 
 from __future__ import annotations
@@ -10,16 +10,20 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from datetime import datetime
 
+from ingressctl.api.admission import modes
+from ingressctl.api.formats.mappings import get_mapping, get_text, omit_keys
+from ingressctl.api.kserve.releases import Feature
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Kind, Raw, Ref, controller_ref, ref_of
 from ingressctl.core.kinds import KNATIVE_SERVICE
 from ingressctl.core.provider import Provider
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Snapshot
+from ingressctl.core.status.route_status import is_kserve_kind
 from ingressctl.finding_codes import codes
 from ingressctl.plan.manifests import overlay
 from ingressctl.plan.manifests.overlay import BaseSimulation, Overlay
-from ingressctl.plan.simulate import engine, restores, revision_history, stored_modes
+from ingressctl.plan.simulate import engine, restores, revision_history
 from ingressctl.reconcile import registry
 from ingressctl.reconcile.admission import admission_review
 from ingressctl.reconcile.diff.sync_and_prune import is_routing
@@ -79,19 +83,45 @@ def deploy_base(
         (*_adopt_routes(simulation, base), *generated, *filter(None, updated.values()), *deployed),
         without=[ref for ref, obj in updated.items() if obj is None],
     )
+    statuses = dict(_iter_statuses(record))
+    base = base.overlay(_add_status(obj, statuses) for obj in filter(None, map(base.get, statuses)))
     overlaid = replace(
-        overlaid, generated=frozenset(map(ref_of, generated)), base_simulation=record
+        overlaid,
+        base=base,
+        base_simulation=record,
+        borrowed={ref_of(obj): obj for obj in borrowed} if simulation.steps else {},
+        generated=frozenset(map(ref_of, generated)),
+        outdated=outdated,
+        simulated=frozenset(statuses).union(
+            map(ref_of, generated if settings.replaces_serving else ())
+        ),
     )
-    simulated = canaries | overlaid.generated if settings.replaces_serving else canaries
-    if simulation.steps:
-        overlaid = replace(overlaid, borrowed={ref_of(obj): obj for obj in borrowed})
-    overlaid = replace(overlaid, base=base, outdated=outdated, simulated=simulated).with_inputs(
-        replace(item, obj=revision_history.inherit(item.obj, simulation.snapshot.get(item.ref)))
-        if item.ref in canaries
+    return overlaid.with_inputs(
+        replace(
+            item, obj=_add_status(item.obj, statuses), before=_add_status(item.before, statuses)
+        )
+        if item.before and item.ref in statuses
         else item
         for item in overlaid.inputs
     )
-    return stored_modes.record(overlaid, record, is_complete=is_complete)
+
+
+def _iter_statuses(base: BaseSimulation) -> Iterator[tuple[Ref, Raw]]:
+    """Yield the status of each admitted service and graph, as its controller would spell it."""
+    controller = base.settings.controller
+    for ref, review in base.reviews.items():
+        status = get_mapping(base.end.get(ref), "status")
+        if review.rejections or not (status and is_kserve_kind(review.stored)):
+            continue
+        if mode := get_text(status, "deploymentMode"):
+            status = {**status, "deploymentMode": modes.spell(mode, controller.lacking)}
+        if not controller.has(Feature.RECORDED_MODE):
+            status = omit_keys(status, "deploymentMode")
+        yield ref, status
+
+
+def _add_status(obj: Raw, statuses: Mapping[Ref, Raw]) -> Raw:
+    return obj if obj.get("status") else {**obj, "status": statuses[ref_of(obj)]}
 
 
 def _list_repeated_dependents(overlaid: Overlay, simulation: engine.Simulation) -> list[Ref]:

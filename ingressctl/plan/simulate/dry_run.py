@@ -105,8 +105,7 @@ def _find_refusals(
 def _undo(item: InputObject, overlaid: Overlay) -> InputObject:
     """Keep the earlier version as an input, so that its routes and callers are still simulated."""
     before = item.before or item.obj
-    history = select_keys(item.obj, "status")
-    return replace(item, obj={**history, **(overlaid.get_deployed(before) or before)})
+    return replace(item, obj=overlaid.get_deployed(before) or before)
 
 
 def list_known_reviews(overlaid: Overlay, settings: Settings) -> Mapping[Ref, ReviewResult]:
@@ -212,7 +211,9 @@ def _review_as_patch(
 
 
 def _with_defaults(item: InputObject, result: ReviewResult) -> InputObject:
-    return item if _is_applied(item) else replace(item, obj=result.stored)
+    """Return the admitted input with its own status, which a review from the base lacks."""
+    stored = {**select_keys(item.obj, "status"), **result.stored}
+    return item if _is_applied(item) else replace(item, obj=stored)
 
 
 def _count_generation(item: InputObject, base: Snapshot, settings: Settings) -> InputObject:

@@ -216,7 +216,8 @@ def _run_with_serving(
 ) -> Simulation:
     steps = state.steps
     start = snapshot
-    assumed_ready = settings.predicted & settings.fresh
+    predicted = settings.predicted & settings.fresh
+    assumed_ready = {ref for ref in predicted if not (snapshot.get(ref) or {}).get("status")}
     # The worklist requeues an owner after its own writes. One that is assumed to be ready needs no
     # such pass, so it is skipped until another object changes something that it read.
     settled: set[Ref] = set()
@@ -352,7 +353,9 @@ def _run_pass(
     written.update(statuses)
     if not (written or deleted):
         return snapshot, ChangeSet(())
-    changes = ChangeSet((*written, *deleted), writers, settings.fresh)
+    # An owner that had a status may have kept something for the transition from it.
+    continued = (ref for ref in statuses if (snapshot.get(ref) or {}).get("status"))
+    changes = ChangeSet((*written, *deleted), writers, settings.fresh.difference(continued))
     return snapshot.overlay(written.values(), without=deleted), changes
 
 

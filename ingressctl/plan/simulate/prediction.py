@@ -23,7 +23,6 @@ from ingressctl.plan.simulate import (
     gateway_reports,
     kserve_routes,
     openshift_ai,
-    revision_history,
     unreadable_inputs,
     workload_completion,
 )
@@ -55,7 +54,7 @@ def predict(
     edited = _list_edited(overlaid, admitted)
     whole = whole or bool(overlaid.base_platform)
     only = None if whole else _select_sources(admitted, edited - overlaid.unread, settings)
-    snapshot = revision_history.add_to_other_services(admitted)
+    snapshot = admitted.add_base_defaults()
     if only == frozenset():
         simulation = Simulation(snapshot, (), 0, snapshot, now, providers)
     else:
@@ -114,8 +113,9 @@ def _list_edited(written: Overlay, admitted: Overlay) -> set[Ref]:
 def _select_sources(
     admitted: Overlay, changed: Set[Ref], settings: Settings
 ) -> frozenset[Ref] | None:
-    """Return the inputs and the graphs in their namespaces, which may call them.
+    """Return the inputs, and the objects whose reconcile may read a changed one.
 
+    A base of manifests has recorded its reads, and `base_reuse` skips those that are still valid.
     Return None, meaning all sources, if a non-source object changed, since any source may read
     it. The same applies after a deletion, which may release a host.
     """
@@ -123,17 +123,20 @@ def _select_sources(
     if admitted.deleted or any(ref.group_kind not in sources for ref in changed):
         return None
     selected = {item.ref for item in admitted.inputs}
-    for namespace in {ref.namespace for ref in changed}:
-        selected.update(map(ref_of, _iter_referrers(namespace, admitted.snapshot, sources)))
+    if changed:
+        steps = admitted.base_simulation.steps if admitted.base_simulation else ()
+        selected.update(step.ref for step in steps)
+        selected.update(map(ref_of, _iter_referrers(changed, admitted.snapshot, sources)))
     return frozenset(selected)
 
 
 def _iter_referrers(
-    namespace: str, snapshot: Snapshot, simulated: Container[Kind]
+    changed: Set[Ref], snapshot: Snapshot, simulated: Container[Kind]
 ) -> Iterator[Raw]:
-    """Yield the objects that may refer to another source object in their namespace."""
+    """Yield the stored objects that may refer to a changed one, as only a reconcile can show."""
     for kind, source in registry.BY_KIND.items():
-        if source.inputs.refers_to_sources:
-            yield from snapshot.list(kind, namespace)
+        if source.inputs.refers_to_sources:  # a graph's URLs may lead to any namespace
+            yield from snapshot.list(kind)
         elif kind in simulated and kind in REFERRING_KINDS:
-            yield from (obj for obj in snapshot.list(kind, namespace) if not controller_of(obj))
+            for namespace in {ref.namespace for ref in changed}:
+                yield from (obj for obj in snapshot.list(kind, namespace) if not controller_of(obj))

@@ -8,10 +8,7 @@ from ingressctl.api.formats.mappings import get_mapping, omit_empty
 from ingressctl.api.knative import names
 from ingressctl.api.kserve import rollouts
 from ingressctl.api.refs import Raw, annotations_of, kind_of, ref_of
-from ingressctl.core.snapshot import Snapshot
-from ingressctl.core.status.route_status import is_kserve_kind
 from ingressctl.plan.manifests import overlay
-from ingressctl.plan.manifests.overlay import Overlay
 from ingressctl.reconcile.resources import kinds
 
 
@@ -46,21 +43,6 @@ def inherit(obj: Raw, simulated: Raw | None) -> Raw:
         annotations={key: stored[key] for key in rollouts.STATE_ANNOTATIONS if key in stored},
     )
     return {**obj, "status": {**get_mapping(obj, "status"), **history}} if history else obj
-
-
-def add_to_other_services(overlaid: Overlay) -> Snapshot:
-    """Return the result, with the defaults and history of the base's other services."""
-    base, snapshot = overlaid.base_simulation, overlaid.snapshot
-    if base is None:
-        return snapshot
-    inputs = {item.ref for item in overlaid.inputs}
-    others = (snapshot.get(ref) for ref in base.reviews if ref not in inputs)
-    deployed = [
-        inherit(obj, base.end.get(ref_of(obj))) if _depends_on_history(obj) else obj
-        for manifest in others
-        if manifest and is_kserve_kind(manifest) and (obj := overlaid.get_deployed(manifest))
-    ]
-    return snapshot.overlay(deployed) if deployed else snapshot
 
 
 def list_canaries(obj: Raw) -> Iterator[str]:

@@ -243,7 +243,7 @@ class _Cluster:
                 continue
             if _is_reconciled_by_ingressctl(obj, reader.settings):
                 continue
-            if overlay.is_live(previous) or obj.get("status"):
+            if overlay.is_live(previous):
                 continue
             if knative_webhook.rejects_change(previous, obj, reader.snapshot, reader.settings):
                 yield previous

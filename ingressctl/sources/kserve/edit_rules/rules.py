@@ -107,7 +107,7 @@ def allow_promotion(obj: Raw, old: Raw, reader: Reader) -> Raw:
 def _build_versions(
     obj: Raw, old: Raw, reader: Reader, old_reader: Reader
 ) -> tuple[ServiceScope | None, ServiceScope | None]:
-    """Give both versions the stored status. A manifest has none, but its edit a simulated one."""
+    """Give both versions the stored status. That of a manifest is simulated, or absent."""
     is_simulated = not old.get("status") or ref_of(old) in reader.settings.fresh
     old = {**old, "status": old.get("status") or obj.get("status") or {}}
     if is_simulated and reader.settings.controller.drives_revisions:

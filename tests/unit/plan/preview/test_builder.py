@@ -10,6 +10,7 @@ from typing import Any
 
 import pytest
 
+from ingressctl.api.formats.mappings import omit_keys
 from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.cli import plugins
 from ingressctl.core.compat.differences import Compat
@@ -41,7 +42,8 @@ def base(*more: str) -> Snapshot:
 
 def deploy(world: Snapshot, settings: Settings) -> Snapshot:
     laid = overlay.build(world, [], namespace="default")
-    return directory_base.deploy_base(laid, settings, now=NOW, providers=PROVIDERS, whole=True).base
+    laid = directory_base.deploy_base(laid, settings, now=NOW, providers=PROVIDERS, whole=True)
+    return Snapshot.of(omit_keys(obj, "status") for obj in laid.base)
 
 
 def show(

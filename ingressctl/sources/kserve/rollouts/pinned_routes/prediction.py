@@ -56,8 +56,8 @@ def admit(obj: Raw, old: Raw | None, reader: Reader) -> tuple[Raw, tuple[Finding
     has_plan = any(rollouts.PLAN_ANNOTATION in annotations_of(item) for item in (obj, old or obj))
     if kind_of(obj) != inferenceservices.KIND or not has_plan:
         return obj, ()
-    if old and not old.get("status"):  # a manifest, whose simulated history the input has
-        old = assume_seen({**old, "status": get_mapping(obj, "status")})
+    if old and not uid_of(old):  # a manifest, whose status is simulated
+        old = assume_seen(old)
     held, warnings = admission.mutate(obj, old, reader)
     if errors := tuple(admission.review(held, old, reader)):
         return obj, errors

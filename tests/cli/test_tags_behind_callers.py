@@ -178,3 +178,17 @@ def test_a_tag_passes_a_graph_that_forwards_it_and_the_steps_without_a_canary(co
         "names no version"
         in command(explain("http://clean-demo.example.com/", "blue"), objects).out
     )
+
+
+@pytest.mark.parametrize(("old", "new"), [(None, 0), (0, 50), (50, 100), (100, 50), (100, None)])
+@pytest.mark.parametrize("setup", ["ingressctl", "beside"])
+def test_no_step_of_a_release_fails_check_because_a_caller_drops_the_tag(command, setup, old, new):
+    def at_share(percent):
+        service = build(has_canary=percent is not None)
+        del service["spec"]["transformer"]["containers"][0]["env"]
+        for canary in service["spec"].get("canary", ()):
+            canary["trafficPercent"] = percent
+        return [service, build_graph("iris")]
+
+    done = command(("check",), at_share(new), at_share(old), setup=setup)
+    assert "warning [IC3501]" not in done.out, done.out

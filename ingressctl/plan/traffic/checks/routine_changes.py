@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
-from ingressctl.api.annotations import keys
+from ingressctl.api.annotations.tag_header import read_tag_header
 from ingressctl.api.formats import urls
-from ingressctl.api.formats.mappings import get_mapping, get_text, omit_keys
+from ingressctl.api.formats.mappings import get_mapping, get_text, list_items, omit_keys
 from ingressctl.api.kserve import inferenceservices
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, annotations_of, ref_of
+from ingressctl.api.traffic import FULL_PERCENT
 from ingressctl.core import backends
 from ingressctl.core.kinds import INFERENCE_GRAPH, SERVICE
 from ingressctl.core.source import cluster_local
@@ -84,14 +85,26 @@ def _get_tag_header(service: Raw | None) -> str:
     annotations = annotations_of(service or {})
     if not inferenceservices.is_tag_routing_requested(annotations):
         return ""
-    return (annotations.get(keys.TAG_HEADER) or inferenceservices.DEFAULT_TAG_HEADER).lower()
+    return read_tag_header(annotations).lower()
 
 
 def _list_versions(service: Raw | None) -> set[str]:
-    """Return the tags that tell a service's versions apart. A single version needs none."""
-    if get_mapping(service, "spec").get("canary"):
-        return {*_list_canaries(service), inferenceservices.STABLE_TAG}
-    return {"latest", inferenceservices.PREVIOUS_TAG} if _list_split_components(service) else set()
+    """Return the tags that select another version than untagged requests get.
+
+    The tag of a version with all traffic passes any caller, and must end with the next share.
+    """
+    spec = get_mapping(service, "spec")
+    if canaries := list_items(spec, "canary"):
+        shares = {
+            get_text(item, "predictor", "name"): item.get("trafficPercent") or 0
+            for item in canaries
+        }
+        stable = {*_list_canaries(service), inferenceservices.STABLE_TAG} - shares.keys()
+        others = {name for name, share in shares.items() if share != FULL_PERCENT}
+        return others | stable if any(shares.values()) else others
+    if get_mapping(spec, "predictor").get("canaryTrafficPercent") == 0:
+        return {inferenceservices.LATEST_TAG}
+    return set(inferenceservices.KNATIVE_TAGS if _list_split_components(service) else ())
 
 
 def _ends_canary(change: TrafficChange, before: RoutingState, after: RoutingState) -> bool:

@@ -25,6 +25,7 @@ from e2e.mesh import scenarios
 from e2e.pods import objects
 from e2e.pods.runtime import PodRuntime
 from e2e.terminal import Terminal
+from ingressctl.core import waits
 
 RATE, SAMPLE = 20, 200
 TOLERANCE = 16
@@ -74,10 +75,11 @@ class Callers:
         names: tuple[str, ...] = ("front", "m"),
         *,
         is_beside_kserve: bool = False,
+        local_service: str = gateway_config.LOCAL_SERVICE,
     ) -> None:
         self._bed, self._pods, self._shell = bed, pods, shell
         self._namespace, self._names = namespace, names
-        self._is_beside_kserve = is_beside_kserve
+        self._is_beside_kserve, self._local_service = is_beside_kserve, local_service
         self._domain = f"{namespace}.example.org"
         self._traffic: dict[str, Traffic] = {}
 
@@ -181,12 +183,28 @@ class Callers:
                 json.loads(await asyncio.to_thread(self._pods.execute, *call))["version"]
             )
         assert versions == ["v2", "v2", "v1", "v1"], printed
-        name, namespace, *_ = gateway_config.LOCAL_SERVICE.split(".")
+        name, namespace, *_ = self._local_service.split(".")
         address = self._bed.kubectl(
             "get", "svc", name, "-n", namespace, "-o=jsonpath={..clusterIP}"
         )
         compare = f"""compare --gateway {address}:80 --status-only -d '{{"instances": [1]}}'"""
         await asyncio.to_thread(self._shell.run, command.format(compare))
+
+    async def check_fallback(self) -> None:
+        """A NetworkPolicy takes the canary's share and the alias's route, but fails no request."""
+        spec = {"podSelector": {}, "ingress": [{"from": [{"podSelector": {}}]}]}
+        policy = self._frame("networking.k8s.io/v1", "NetworkPolicy", "own", spec)
+        await asyncio.to_thread(manifests.apply, self._bed, [policy])
+
+        def is_closed() -> bool:
+            return "-incluster" not in json.dumps(self._get("httproutes"))
+
+        await asyncio.sleep(waits.DNS_SECONDS)
+        await asyncio.to_thread(client.wait_until, "the end of the aliases' routes", is_closed)
+        await self.check_share(0)
+        script = f"curl -fsS http://m-incluster.{self._namespace}{PATH} -d '{{}}'"
+        call = (self._namespace, "client", "sh", "-c", script)
+        assert json.loads(await asyncio.to_thread(self._pods.execute, *call))["version"] == "v1"
 
     async def check_privacy(self) -> None:
         """No public gateway serves an alias."""

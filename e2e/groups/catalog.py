@@ -44,7 +44,7 @@ GROUPS = (
     Group("e2e-kserve-kourier", ("install/test_kourier_and_flux.py",), needs.prepare_kourier),
     Group("e2e-kserve-rollouts", ("history/test_history_kserve_*",), needs.prepare_kserve),
     Group("e2e-kserve-upgrade", ("history/test_upgrade_kserve*",), needs.prepare_kserve),
-    Group("e2e-callers", ("callers/*_alone.py",), needs.prepare_main),
+    Group("e2e-callers", ("callers/*_alone.py",)),
     Group("e2e-kserve-callers", ("callers/*",), needs.prepare_kserve_sdk),
     Group("e2e-chart", ("chart/*", "validation/*")),
     Group("e2e-cases", ("controller/test_replay.py",)),

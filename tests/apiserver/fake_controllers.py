@@ -5,7 +5,10 @@ from __future__ import annotations
 import asyncio
 import contextlib
 from collections.abc import AsyncIterator
+from unittest import mock
 
+from ingressctl.api.comparison.responses import Response
+from ingressctl.cluster.controller import alias_client
 from tests.apiserver import builders
 from tests.apiserver.server import ApiServer
 from tests.apiserver.store import Object, key_of
@@ -19,13 +22,19 @@ async def run(server: ApiServer) -> AsyncIterator[None]:
     """Run the fake controllers for the duration of the block."""
     task = asyncio.ensure_future(_reconcile_forever(server))
     try:
-        yield
+        with mock.patch.object(alias_client, "send", _answer_probe):
+            yield
         if task.done():
             task.result()
     finally:
         task.cancel()
         with contextlib.suppress(asyncio.CancelledError):
             await task
+
+
+async def _answer_probe(probe):
+    """Stand in for a gateway and for model pods, which answer an alias's probe alike."""
+    return [Response(200)] * (1 + len(probe.backends))
 
 
 async def _reconcile_forever(server: ApiServer) -> None:

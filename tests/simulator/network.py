@@ -59,6 +59,8 @@ class Network:
         self._probe_timing = type(cluster.timing)(0)
         self.denials = {}
         """The status with which a policy denies all requests, by the Service of its gateway."""
+        self.unreachable = set()
+        """The names of Services whose pods have died, which no status shows yet."""
         self.is_controller_isolated = False
         """Whether an egress policy drops the controller's requests to gateways and models."""
 
@@ -167,7 +169,7 @@ class Network:
             return self._enter_service(target, port, message._replace(hops=message.hops + 1))
         if revision := labels_of(service).get(keys.REVISION):
             return self._enter_activator(ref.namespace, revision, message)
-        serving = self._pods.list_serving(service)
+        serving = [] if ref.name in self.unreachable else self._pods.list_serving(service)
         targets = [item["targetPort"] for item in service["spec"]["ports"] if item["port"] == port]
         if targets and isinstance(targets[0], str):  # a pod without the named port is no endpoint
             serving = [pods for pods in serving if pods.program.port_name == targets[0]]

@@ -11,8 +11,8 @@ from pathlib import Path
 from typing import NamedTuple
 
 from ingressctl.api.formats.mappings import get_mapping, list_items
-from ingressctl.api.refs import Ref, labels_of
-from ingressctl.core.kinds import DEPLOYMENT, HTTP_ROUTE, KNATIVE_SERVICE
+from ingressctl.api.refs import Ref, annotations_of, labels_of
+from ingressctl.core.kinds import DEPLOYMENT, HTTP_ROUTE, KNATIVE_SERVICE, SERVICE
 from ingressctl.core.routing.stages import INACTIVE_HEADER
 from ingressctl.core.status import conditions, route_record
 from ingressctl.sources.kserve.inferenceservice.status import saved_revisions
@@ -194,6 +194,11 @@ BY_NAME = {
         _STANDARD,
         (_CANARY_AT_10, Step("weight", 3)),
         lambda stored: stored.canary["trafficPercent"] == 90,
+    ),
+    "Untested alias": State(
+        _STANDARD,
+        (_CANARY_AT_10,),
+        lambda stored: "Pending" in str(annotations_of(stored.get(SERVICE, "incluster"))),
     ),
     "Port change": State(_STANDARD, (Step("port", _SLOW),), Stored.is_starting),
 }

@@ -305,7 +305,7 @@ INTERNAL_KEYS = frozenset(
         "port-name",
         "private-steps",
         "private-tags",
-        "probe-failure",
+        "probe-result",
         "provisional-hosts",
         "pin-is-redundant",
         "pinned-revision",

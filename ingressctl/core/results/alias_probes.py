@@ -12,7 +12,7 @@ from ingressctl.core.values import Value
 
 PROBE_HEADER = "x-ingressctl-alias-probe"
 
-Verdict = Literal["Passed", "Failed", "Denied", "NotSent"]
+Verdict = Literal["Pending", "Passed", "Failed", "Denied", "NotSent"]
 
 
 class AliasProbe(Value, frozen=True):
@@ -36,6 +36,10 @@ class AliasProbeResult(Value, frozen=True):
 
     verdict: Verdict
     text: str = ""
+
+
+PENDING = AliasProbeResult("Pending", "the alias is new")
+RETURNED = AliasProbeResult("Passed", "DNS caches may still lead to the predictor")
 
 
 class AliasProbeLog(Protocol):

@@ -9,13 +9,13 @@ from ingressctl.core.kinds import SERVICE
 from ingressctl.core.model import Route
 from ingressctl.core.snapshot import Kind
 
-PROBE_FAILURE = "ingressctl.dev/probe-failure"
-"""The annotation with the failed probe for which an alias leads to the predictor."""
+PROBE_RESULT = "ingressctl.dev/probe-result"
+"""The annotation of a service's alias whose probe has failed, or has only just passed."""
 
 
 def build(route: Route) -> dict[str, Any]:
     """Build the Service for a route that has an alias."""
-    failure = {key: text for key, text in route.annotations if key == PROBE_FAILURE}
+    probe = {key: text for key, text in route.annotations if key == PROBE_RESULT}
     return {
         "apiVersion": "v1",
         "kind": "Service",
@@ -23,7 +23,7 @@ def build(route: Route) -> dict[str, Any]:
             "name": route.ref.name,
             "namespace": route.ref.namespace,
             "ownerReferences": [route.owner.reference()],
-            **({"annotations": failure} if failure else {}),
+            **({"annotations": probe} if probe else {}),
         },
         "spec": {"type": "ExternalName", "externalName": route.alias, "sessionAffinity": "None"},
     }

@@ -458,11 +458,13 @@ def _is_accidental(state: RoutingState, request: Request, found: Destination) ->
 
 
 def _is_called_directly(state: RoutingState, request: Request, routed: Destination) -> bool:
-    """Return whether mesh clients reach the host in a state that has no route for it."""
+    """Return whether pods reach the host in a state that has no route for it."""
+    ref = cluster_dns.parse_service_host(request.host, state.reader.settings.cluster_domain)
+    if ref and cluster_dns.follow_alias(ref, state.reader) != ref:
+        return True
     items = state.find_virtual_hosts(request.host)
     if routed.gateway != MESH or any(MESH in item.entries for item in items):
         return False
-    ref = cluster_dns.parse_service_host(request.host, state.reader.settings.cluster_domain)
     if ref and (service := state.reader.snapshot.get(ref)):
         return not is_alias(service)
     # The Service behind a route that a user wrote is often not part of the input.

@@ -86,7 +86,9 @@ def build_plan(
         return shared_writes.add_to_plan(plan, obj, step, snapshot, context)
     if is_paused(obj):
         plan = build_closing_plan(step, snapshot, settings)
-        return _add_route_record(replace(plan, findings=(_report_paused(step.ref),)), obj, step)
+        # The route of an alias closes only after a wait.
+        plan = replace(plan, findings=(_report_paused(step.ref),), requeue_after=step.requeue_after)
+        return _add_route_record(plan, obj, step)
     if settings.has_only_rollouts:
         return _plan_rollout(obj, step)
     if step.policy.requires_all_inputs and shared_writes.lacks_input(step, context):

@@ -81,6 +81,8 @@ def _add_components(scope: ServiceScope, result: ComponentsResult, now: datetime
     for name, component in scope.service.components[1:]:
         _add_transformer_or_explainer(scope, result, name, component)
 
+    if scope.draft.alias_wait.holds_transformer:
+        result.keep_stored(scope.service.object_name("transformer"), scope.reader)
     if scope.mode == "Knative":
         workload_status.aggregate_conditions(scope)
         ignored_canaries.report(scope, result)

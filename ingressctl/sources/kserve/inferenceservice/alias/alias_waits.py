@@ -15,6 +15,7 @@ from ingressctl.core.drift import managed_fields
 from ingressctl.core.extensions import get_format
 from ingressctl.core.kinds import DEPLOYMENT
 from ingressctl.core.model import GatewayRef, HostGroup, Route
+from ingressctl.core.results.alias_probes import RETURNED
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.status import workload_progress
 from ingressctl.core.values import Value
@@ -28,8 +29,12 @@ class AliasWait(Value, frozen=True):
 
     holds_callers: bool = False
     """Whether the callers keep the predictor's Service, because the alias is not ready for them."""
+    holds_transformer: bool = False
+    """Whether a transformer keeps its pods, because its new spec names an untested alias."""
     holds_target: bool = False
     """Whether the alias keeps its target, because the gateway has not answered for it yet."""
+    is_returning: bool = False
+    """Whether DNS caches may still lead to the predictor, which the alias is leaving."""
     keeps_former_route: bool = False
     """Whether DNS caches or open connections may still send callers to a previous gateway."""
     former_gateways: tuple[str, ...] = ()
@@ -66,13 +71,28 @@ def _find_arrival(
     # Routes that are served over xDS have no object, and are sent before the alias is written.
     is_attached = gateway.name in attached or not kinds
     is_loaded = is_attached and _is_loaded(service, gateway, own, reader, now)
-    is_served = is_loaded and split.is_confirmed
     is_probe_due = is_attached and (
         is_loaded or split.probe_result is not None or not _is_report_awaited(own, reader, now)
     )
 
-    alias, is_new = stored_alias.find(service, reader), not _has_callers(service, reader)
-    current = stored_alias.read_gateway_host(service, reader)
+    alias, current = (
+        stored_alias.find(service, reader),
+        stored_alias.read_gateway_host(service, reader),
+    )
+    # A new alias starts at the gateway. A connection to the predictor would bypass it for good.
+    has_arrived = alias is None or current == gateway.host
+    holds_target = not (has_arrived or (is_loaded and split.is_confirmed))
+    is_returning = not (has_arrived or holds_target or current) or (
+        stored_alias.read_result(service, reader) == RETURNED
+        and _is_cached(alias, waits.DNS_SECONDS, reader, now)
+    )
+    is_usable = split.is_confirmed and bool(current) and not is_returning
+    holds_callers = _has_callers(service, reader) and _holds_callers(
+        service, is_usable, reader, now
+    )
+    is_sent_here = in_cluster.is_named_by_transformer(service, reader) and not in_cluster.has_moved(
+        service, reader
+    )
     former = tuple(sorted(attached - {gateway.name}))
     if current == gateway.host:
         has_former = bool(former) or len(own) < len(routes)
@@ -80,8 +100,10 @@ def _find_arrival(
     else:
         is_leaving = bool(current)
     return AliasWait(
-        holds_callers=not is_new and _holds_callers(service, is_served, reader, now),
-        holds_target=current != gateway.host and not (is_served or (is_new and alias is None)),
+        holds_callers=holds_callers,
+        holds_transformer=holds_callers and is_sent_here,
+        holds_target=holds_target,
+        is_returning=is_returning,
         keeps_former_route=is_leaving,
         former_gateways=former if is_leaving else (),
         is_probe_due=is_probe_due,
@@ -89,7 +111,7 @@ def _find_arrival(
 
 
 def _holds_callers(
-    service: InferenceService, is_served: bool, reader: Reader, now: datetime
+    service: InferenceService, is_usable: bool, reader: Reader, now: datetime
 ) -> bool:
     """Return whether the callers must use the predictor's Service. A quota may refuse the alias."""
     alias = stored_alias.find(service, reader)
@@ -97,7 +119,7 @@ def _holds_callers(
         return True
     if in_cluster.has_moved(service, reader):
         return False
-    if not (is_served and stored_alias.read_gateway_host(service, reader)):
+    if not is_usable:
         return True
     created = parse_timestamp(alias["metadata"].get("creationTimestamp"))
     return waits.wait_for_settling(created, reader, now)

@@ -29,11 +29,10 @@ from ingressctl.core.installed import find_traits
 from ingressctl.core.kinds import DEPLOYMENT, SERVICE
 from ingressctl.core.model import Host
 from ingressctl.core.provider import Provider
-from ingressctl.core.results.alias_probes import AliasProbeResult
+from ingressctl.core.results.alias_probes import RETURNED, AliasProbeResult
 from ingressctl.core.route_format import has_service_reference
 from ingressctl.core.routing import mesh_proxies
 from ingressctl.core.snapshot import Reader
-from ingressctl.core.status import conditions
 from ingressctl.core.values import Value
 from ingressctl.sources.kserve.common import configuration, deployment_modes, domain_templates
 from ingressctl.sources.kserve.inferenceservice.alias import (
@@ -135,7 +134,7 @@ def resolve_service_name(
 ) -> str:
     """Return the Service that a component should call for `predictor`. "" is any other caller."""
     split = select(service, reader)
-    if component == "explainer" or not (split.gateway or _keeps_callers(service, split, reader)):
+    if split.gateway is None or component == "explainer":
         return predictor
     if component and split.has_mesh_route and has_proxy(service, component, reader):
         return predictor
@@ -158,11 +157,18 @@ def is_named(service: InferenceService, reader: Reader) -> bool:
     return any(callers.list_callers(service, get_route_name(service), reader))
 
 
+def is_named_by_transformer(service: InferenceService, reader: Reader) -> bool:
+    """Return whether the spec of the service's own transformer names the alias."""
+    named = callers.list_callers(service, get_route_name(service), reader)
+    return any(call.ref == service.ref and call.kind == "transformer" for call in named)
+
+
 def is_awaiting_probe(service: InferenceService, reader: Reader) -> bool:
-    """Return whether the alias has callers, but leads to the predictor until the probe passes."""
+    """Return whether the alias has callers, but may not lead all of them to the gateway yet."""
     if reader.snapshot.alias_probes is None or not select(service, reader).alias_gateway:
         return False
-    if stored_alias.read_gateway_host(service, reader):
+    is_returning = stored_alias.read_result(service, reader) == RETURNED
+    if stored_alias.read_gateway_host(service, reader) and not is_returning:
         return False
     return is_named(service, reader) or is_requested(service) or has_moved(service, reader)
 
@@ -314,19 +320,17 @@ def _apply_probe(
     """Return the split with the probe's verdict. Commands know only a failure that is recorded."""
     if alias_policies.is_protected(service):  # the probe has no key
         return replace(split, is_confirmed=True)
-    log = reader.snapshot.alias_probes
-    result = log.get_result(service.raw, gateway.host) if log else None
-    result = result or stored_alias.read_failure(service, reader)
-    current = stored_alias.read_gateway_host(service, reader)
-    was_ready = conditions.get_status(service.status, "IngressReady") == "True"
-    if result is None:
-        return replace(split, is_confirmed=log is None or (was_ready and current == gateway.host))
+    log, recorded = reader.snapshot.alias_probes, stored_alias.read_result(service, reader)
+    result = (log.get_result(service.raw, gateway.host) if log else None) or recorded
+    proven = "" if recorded else stored_alias.read_gateway_host(service, reader)
+    if result is None or result.verdict == "Pending":
+        return replace(split, is_confirmed=log is None or proven == gateway.host)
     split, obstacle = replace(split, probe_result=result), None
     if result.verdict == "Failed":
         obstacle = Obstacle(result.text, f"let {gateway.service} pass the requests for the alias")
     elif result.verdict == "Denied" and not _has_consent(service, gateway, reader):
         obstacle = Obstacle(result.text, _GIVE_CONSENT)
-    elif result.verdict == "NotSent" and not (is_requested(service) or (was_ready and current)):
+    elif result.verdict == "NotSent" and not (is_requested(service) or proven):
         remedy = (
             "if the cluster-local gateway works for the callers, annotate the service with "
             f'{ANNOTATION}: "true"'
@@ -334,18 +338,6 @@ def _apply_probe(
         # What stops the controller may be a policy that the gateway would bypass.
         obstacle = Obstacle(result.text, remedy, closes_route=True)
     return replace(split, obstacle=obstacle, is_confirmed=obstacle is None)
-
-
-def _keeps_callers(service: InferenceService, split: Split, reader: Reader) -> bool:
-    """Return whether callers stay at an alias that leads to the predictor, which restarts no pod.
-
-    They move back if the route closes, because that also ends their connections to the gateway.
-    """
-    obstacle = split.obstacle
-    if obstacle is None or split.is_declined or obstacle.closes_route or obstacle.is_exposure:
-        return False
-    is_answered = has_alias(service, reader) and not configuration.is_headless(reader)
-    return split.is_kept and is_answered and has_moved(service, reader)
 
 
 def _check_name(

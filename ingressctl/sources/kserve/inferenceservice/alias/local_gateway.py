@@ -66,7 +66,7 @@ class Obstacle(Value, frozen=True):
     is_exposure: bool = False
     """Whether a route at the gateway would be public, so that a stored one must not stay."""
     closes_route: bool = False
-    """Whether a route at the gateway may bypass a policy, so that callers must leave it."""
+    """Whether a route at the gateway may bypass a policy, so that it closes after a delay."""
 
 
 def find(namespace: str, reader: Reader, mode: str = "Standard") -> LocalGateway | Obstacle:

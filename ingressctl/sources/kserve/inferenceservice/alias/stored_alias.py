@@ -52,13 +52,13 @@ def list_routes(service: InferenceService, reader: Reader) -> list[Raw]:
     return [obj for obj in stored if ref_of(obj).name == get_name(service) and not is_alias(obj)]
 
 
-def format_failure(result: AliasProbeResult) -> str:
-    """Return a failed probe as an annotation, from which commands and later controllers read it."""
+def format_result(result: AliasProbeResult) -> str:
+    """Return a result as the annotation from which commands and later controllers read it."""
     return f"{result.verdict}: {result.text}"
 
 
-def read_failure(service: InferenceService, reader: Reader) -> AliasProbeResult | None:
-    """Return the failed probe that is recorded on the alias."""
+def read_result(service: InferenceService, reader: Reader) -> AliasProbeResult | None:
+    """Return the probe's result that is recorded on the alias. An alias that works has none."""
     annotations = annotations_of(find(service, reader) or {})
-    word, _, text = annotations.get(alias_service.PROBE_FAILURE, "").partition(": ")
+    word, _, text = annotations.get(alias_service.PROBE_RESULT, "").partition(": ")
     return next((AliasProbeResult(item, text) for item in get_args(Verdict) if item == word), None)

@@ -51,7 +51,7 @@ def build_probe(split: Split, context: RoutingContext) -> AliasProbe | None:
 def judge(route: Route, split: Split, context: RoutingContext) -> Readiness:
     """Return whether the callers of the alias are answered, if it has any."""
     service, reader, wait = context.service, context.reader, context.draft.alias_wait
-    alias, gateway = stored_alias.get_ref(service), split.gateway
+    alias, gateway = stored_alias.get_ref(service), split.alias_gateway
     is_missing = reader.snapshot.is_live and not in_cluster.has_alias(service, reader)
     if is_missing and in_cluster.is_named(service, reader):
         return Readiness(None, _PENDING, f"a caller names {alias}, which does not exist yet")
@@ -59,7 +59,9 @@ def judge(route: Route, split: Split, context: RoutingContext) -> Readiness:
         problem = _check_fallback(split, context)
         message = f"{problem}: {split.obstacle.reason}; {split.obstacle.remedy}"
         return Readiness.unready(_FAILING, message) if problem else Readiness.accepted()
-    if gateway is None or wait.holds_callers or wait.holds_target:
+    is_announced = in_cluster.is_named(service, reader) or in_cluster.is_requested(service)
+    is_called = is_announced or not (wait.holds_callers or split.is_declined)
+    if gateway is None or wait.holds_target or not is_called:
         return Readiness.accepted()
     verdict = reader.providers[gateway.provider].readiness(route, reads=reader)
     if not verdict.ready:
@@ -74,7 +76,7 @@ def _check_fallback(split: Split, context: RoutingContext) -> str:
     """Return which callers fail although the alias leads to the predictor, or ""."""
     service, reader = context.service, context.reader
     alias = stored_alias.get_ref(service)
-    calls = callers.list_callers(service, alias.name, reader)
+    calls = list(callers.list_callers(service, alias.name, reader))
     at_port_80 = [call for call in calls if call.port in (0, service_ports.COMMON_PORT)]
     if at_port_80 and configuration.is_headless(reader):
         return f"{alias} leads to a headless Service, whose pods do not listen on port 80"
@@ -89,7 +91,12 @@ def _check_fallback(split: Split, context: RoutingContext) -> str:
         return f"{alias} leads to the predictor, so the transformer must use port {ports.grpc}"
     has_failed = split.probe_result is not None and split.routed_gateway is not None
     was_failing = conditions.get_reason(service.status, "IngressReady") == _FAILING
-    was_called = was_failing or stored_alias.read_gateway_host(service, reader)
+    has_callers = (
+        in_cluster.has_moved(service, reader)
+        or in_cluster.is_requested(service)
+        or any(call.ref != service.ref for call in calls)
+    )
+    was_called = was_failing or (has_callers and stored_alias.read_gateway_host(service, reader))
     if has_failed and was_called and context.draft.alias_wait.keeps_former_route:
         return f"callers of {alias} fail until DNS leads them to the predictor"
     return ""

@@ -23,7 +23,13 @@ from ingressctl.core.model import (
     Rule,
 )
 from ingressctl.core.provider import Readiness
-from ingressctl.core.results.alias_probes import PROBE_HEADER, AliasProbe
+from ingressctl.core.results.alias_probes import (
+    PENDING,
+    PROBE_HEADER,
+    RETURNED,
+    AliasProbe,
+    AliasProbeResult,
+)
 from ingressctl.core.routing import alias_service
 from ingressctl.core.values import Value
 from ingressctl.sources.kserve.common import domain_templates
@@ -161,15 +167,24 @@ def _build_alias_route(context: RoutingContext, split: Split) -> Route:
         hosts = in_cluster.list_alias_hosts(service, reader)
         group = HostGroup(hosts, entries, _build_alias_rules(context))
         route = label_private(standard_routes.build_route(context, name, (group,)))
-    if split.obstacle and split.probe_result:
-        failure = alias_service.PROBE_FAILURE, stored_alias.format_failure(split.probe_result)
-        route = replace(route, annotations=(*route.annotations, failure))
+    if result := _select_record(split, context):
+        record = alias_service.PROBE_RESULT, stored_alias.format_result(result)
+        route = replace(route, annotations=(*route.annotations, record))
     target = split.alias_gateway.host if split.alias_gateway else ""
     if wait.holds_target:
         target = stored_alias.read_gateway_host(service, reader)
     predictor = context.get_backend_name("predictor")
     direct = naming.internal_host(predictor, service.namespace, reader.settings.cluster_domain)
     return replace(route, alias=target or direct)
+
+
+def _select_record(split: Split, context: RoutingContext) -> AliasProbeResult | None:
+    """Return the probe's result that a restart must not forget, if there is one."""
+    if split.obstacle:
+        return split.probe_result
+    if context.draft.alias_wait.is_returning:
+        return RETURNED
+    return None if split.is_confirmed or context.draft.alias_wait.holds_target else PENDING
 
 
 def _build_alias_rules(context: RoutingContext) -> tuple[Rule, ...]:

@@ -44,6 +44,8 @@ def list_causes(service: InferenceService, reader: Reader) -> dict[str, str]:
     if split_bypass.is_moving(service, reader):
         alias = in_cluster.get_route_name(service)
         causes[CALLERS_MOVING] = f"callers in the cluster have yet to move to Service {alias}"
+        if not in_cluster.has_alias(service, reader):  # a quota may refuse it
+            causes[CALLERS_MOVING] += ", which does not exist yet"
     if bypasses := list(split_bypass.find_bypasses(service, reader)):
         names = ", ".join(dict.fromkeys(bypass.caller for bypass in bypasses))
         causes["CallersNotSplit"] = f"requests from {names} reach no canary: {bypasses[0].remedy}"

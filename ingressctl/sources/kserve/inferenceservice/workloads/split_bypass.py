@@ -184,8 +184,7 @@ def is_moving(service: InferenceService, reader: Reader) -> bool:
         return False
     has_transformer = service.spec.transformer is not None
     component = "transformer" if has_transformer else ""
-    is_given = in_cluster.resolve_service_name(service, component, "", reader)
-    if not (is_given and in_cluster.select(service, reader).gateway):
+    if not in_cluster.resolve_service_name(service, component, "", reader):
         return False
     known = [caller for caller in _list_callers(service, reader) if not caller.host]
     name = service.object_name("transformer") if has_transformer else ""

@@ -27,7 +27,7 @@ from ingressctl.sources.kserve.rollouts.knative import frozen_routes
 CREATING = Wait(Reason.KNATIVE, "Knative to create the latest revision")
 STARTING = Wait(Reason.STARTING, "the latest revision to become ready")
 
-_DEFAULT_PROBE_SECONDS, _DEFAULT_PROBE_FAILURES = 10, 3
+_DEFAULT_PROBE_SECONDS, _DEFAULT_PROBE_RESULTS = 10, 3
 _PROGRESS_DEADLINE = "serving.knative.dev/progress-deadline"
 _DEFAULT_PROGRESS_DEADLINE = timedelta(minutes=10)
 
@@ -172,7 +172,7 @@ def _get_probe_delay(revision: Raw) -> int:
 def _get_probe_seconds(container: Raw) -> int:
     probe = get_mapping(container, "readinessProbe")
     period = probe.get("periodSeconds") or _DEFAULT_PROBE_SECONDS
-    return int(period * (probe.get("failureThreshold") or _DEFAULT_PROBE_FAILURES))
+    return int(period * (probe.get("failureThreshold") or _DEFAULT_PROBE_RESULTS))
 
 
 def add_health(

@@ -1,0 +1,64 @@
+"""The cluster-local gateway that the chart creates for the aliases of Standard mode."""
+
+import json
+
+import pytest
+
+from e2e import charts
+from e2e.bed import helm
+
+ENVOY_GATEWAY = helm.load_values("envoy-gateway")
+BESIDE = helm.load_values("beside-kserve")
+ON_ISTIOS_CLASS = {
+    **helm.load_values("gateway-api"),
+    "gatewayResource": {"create": True, "className": "istio"},
+}
+
+
+@pytest.fixture(autouse=True, scope="module")
+def _require_helm():
+    charts.require_helm()
+
+
+def list_marked(objects):
+    marked = (obj for obj in objects if "ingressctl.dev/local-gateway" in obj["metadata"]["labels"])
+    return [f"{obj['metadata']['namespace']}/{obj['metadata']['name']}" for obj in marked]
+
+
+@pytest.mark.parametrize("values", [ENVOY_GATEWAY, helm.load_values("istio"), ON_ISTIOS_CLASS])
+def test_standard_mode_alone_has_one_that_the_configuration_names(values):
+    objects = charts.render(values)
+    config = charts.find_object(objects, "ConfigMap", "inferenceservice-config")
+    assert list_marked(objects) == [json.loads(config["data"]["ingress"])["localGateway"]]
+
+
+@pytest.mark.parametrize("gateway", [{"className": "eg"}, {"namespace": "istio-system"}])
+def test_beside_kserve_it_is_in_the_namespace_of_the_configuration(gateway):
+    values = {**BESIDE, "gatewayResource": gateway}
+    (name,) = list_marked(charts.render(values))
+    assert name.startswith("kserve/")
+    assert list_marked(charts.render({**values, "dryRun": True})) == []
+
+
+@pytest.mark.parametrize(
+    "values",
+    [
+        {**ENVOY_GATEWAY, "localGateway": {"create": False}},
+        {**ON_ISTIOS_CLASS, "gatewayResource": {"create": True, "className": "gke-l7-rilb"}},
+        BESIDE,
+    ],
+)
+def test_there_is_none_if_it_is_declined_or_might_be_public(values):
+    assert list_marked(charts.render(values)) == []
+
+
+def test_on_envoy_gateway_it_has_two_pods_and_changes_no_request():
+    objects = charts.render(ENVOY_GATEWAY)
+    proxy = charts.find_object(objects, "EnvoyProxy", "ingressctl-local")["spec"]["provider"]
+    assert proxy["kubernetes"]["envoyDeployment"] == {"replicas": 2}
+    assert proxy["kubernetes"]["envoyPDB"] == {"maxUnavailable": 1}
+    policy = charts.find_object(objects, "ClientTrafficPolicy", "ingressctl-local")["spec"]
+    assert policy["headers"]["withUnderscoresAction"] == "Allow"
+    assert policy["path"]["escapedSlashesAction"] == "KeepUnchanged"
+    service = charts.find_object(objects, "Service", "ingressctl-ingressctl-local")
+    assert 9000 in {port["port"] for port in service["spec"]["ports"]}

@@ -131,9 +131,10 @@ def test_no_caller_moves_to_a_gateway_that_denies_it(gateway, is_named):
 
 
 @every_gateway
-def test_a_gateway_that_fails_later_is_left_and_reported(gateway, tmp_path):
+@pytest.mark.parametrize("is_named", [False, True], ids=["managed", "named"])
+def test_a_gateway_that_fails_later_is_left_and_reported(gateway, is_named, tmp_path):
     with Cluster(installations.BY_NAME[gateway], 1) as cluster:
-        apply(cluster, *PREREQUISITES, build_service())
+        apply(cluster, *PREREQUISITES, build_service(is_named=is_named))
         deny(cluster, 401)
         cluster.run(15)
         assert (measure(cluster, HOST), read_ready(cluster)) == (STABLE, "False")

@@ -13,8 +13,9 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
-from ingressctl.api import containers
+from ingressctl.api import calls, containers
 from ingressctl.api.annotations import keys
+from ingressctl.api.formats import urls
 from ingressctl.api.formats.mappings import get_mapping, get_text, list_items
 from ingressctl.api.kserve.inferenceservices import (
     KIND,
@@ -30,7 +31,6 @@ from ingressctl.core.kinds import DEPLOYMENT, SERVICE
 from ingressctl.core.model import Host
 from ingressctl.core.provider import Provider
 from ingressctl.core.results.alias_probes import RETURNED, AliasProbeResult
-from ingressctl.core.route_format import has_service_reference
 from ingressctl.core.routing import mesh_proxies
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.values import Value
@@ -180,11 +180,12 @@ def has_alias(service: InferenceService, reader: Reader) -> bool:
 
 def has_moved(service: InferenceService, reader: Reader) -> bool:
     """Return whether the published address or the transformer's pod template names the alias."""
-    address = get_text(service.status, "address", "url").partition("://")[2]
-    if service.spec.transformer is not None:
-        ref = Ref(*DEPLOYMENT, service.namespace, service.object_name("transformer"))
-        return has_service_reference(get_mapping(reader.get(ref), "spec"), get_route_name(service))
-    return has_service_reference(address, get_route_name(service))
+    alias = stored_alias.get_ref(service)
+    if service.spec.transformer is None:
+        host = urls.get_host(get_text(service.status, "address", "url"))
+        return calls.parse_host(host, service.namespace) == alias
+    stored = reader.get(Ref(*DEPLOYMENT, service.namespace, service.object_name("transformer")))
+    return any(call.target == alias for call in (calls.list_calls(stored) if stored else ()))
 
 
 def read_transformer_flag(service: InferenceService, name: str) -> str:

@@ -21,7 +21,7 @@ from ingressctl.reconcile.writes.write_plan import WritePlan
 INTERVAL_SECONDS = 5.0
 MAX_PROBES_PER_SECOND = 20
 """With so many aliases that they would exceed this rate, the interval is stretched."""
-THRESHOLD = 3
+THRESHOLD = 5
 """A verdict counts after this many in a row, since a gateway may have several pods."""
 SUCCESS_PAUSE_SECONDS, FAILURE_PAUSE_SECONDS = 0.1, 1.0
 
@@ -95,12 +95,16 @@ async def _send(probe: AliasProbe) -> AliasProbeResult | None:
 def judge(
     probe: AliasProbe, through_gateway: Response, direct: Sequence[Response]
 ) -> AliasProbeResult | None:
-    """Compare the gateway's response with the backends'. Return None if a backend is down."""
+    """Compare the gateway's response with the backends'. Return None if one is down or busy."""
     refused = (0, HTTPStatus.FORBIDDEN, *_UNAVAILABLE)
     answers = [response for response in direct if response.status not in refused]
     if _summarize(through_gateway) in map(_summarize, answers):
         return _PASSED
-    if through_gateway.status in _UNAVAILABLE and len(answers) < len(direct):
+    is_unanswered = through_gateway.status in _UNAVAILABLE or (
+        through_gateway.is_timeout and answers
+    )
+    is_busy = HTTPStatus.TOO_MANY_REQUESTS in (item.status for item in (through_gateway, *direct))
+    if is_busy or (is_unanswered and len(answers) < len(direct)):
         return None
     if not answers:
         text = f"the controller cannot test the alias with a call of {probe.backends[0]}"

@@ -37,6 +37,9 @@ def respond(status, headers=JSON):
         (respond(403), [respond(403)], "NotSent"),
         (respond(503), [REFUSED], None),
         (respond(503), [OK, REFUSED], None),
+        (TIMEOUT, [OK, TIMEOUT], None),
+        (TIMEOUT, [TIMEOUT], "NotSent"),
+        (respond(429), [OK], None),
     ],
 )
 def test_the_gateway_must_answer_as_a_backend_does(through_gateway, direct, verdict):

@@ -204,9 +204,8 @@ def applies_mesh_routes(
     namespace = mesh_proxies.get_namespace(service.namespace, reader)
     mode = mesh_proxies.get_istio_mode(namespace, labels, annotations)
     if mode == "ambient":  # without a waypoint, only connections are forwarded
-        return alias_policies.read_service_label(
-            service, mesh_proxies.USE_WAYPOINT, reader
-        ) not in ("", "none")
+        waypoint = alias_policies.read_service_label(service, mesh_proxies.USE_WAYPOINT, reader)
+        return waypoint not in ("", "none")
     reads_http_routes = find_traits(_select_provider(reader), reader).route_api == "HTTPRoute"
     return mode == "sidecar" or (
         reads_http_routes and mesh_proxies.has_other_sidecar(namespace, labels, annotations)
@@ -236,10 +235,8 @@ def check_mesh(service: InferenceService, reader: Reader) -> Obstacle | None:
             "callers of a headless Service connect directly to its pods",
             "set service.serviceClusterIPNone to false",
         )
-    if (
-        alias_policies.read_service_label(service, mesh_proxies.INGRESS_USES_WAYPOINT, reader)
-        == "true"
-    ):
+    label = alias_policies.read_service_label(service, mesh_proxies.INGRESS_USES_WAYPOINT, reader)
+    if label == "true":
         return Obstacle(
             "the waypoint would split the gateway's requests a second time",
             f"remove the label {mesh_proxies.INGRESS_USES_WAYPOINT}",
@@ -273,10 +270,10 @@ def _decide(service: InferenceService, reader: Reader) -> Split:
     if not (is_needed or (is_in_use and _check_writer(reader) is None)):
         return NO_SPLIT
     may_have_callers = is_in_use or is_requested(service) or has_moved(service, reader)
+    is_writable = not (_check_writer(reader) or _check_name(service, (), reader))
     split = Split(
         has_mesh_route=is_needed and _has_mesh_route(service, reader),
-        is_kept=may_have_callers
-        and not (_check_writer(reader) or _check_name(service, (), reader)),
+        is_kept=may_have_callers and is_writable,
         is_declined=not is_needed,
     )
     found = find_gateway(service, reader)

@@ -223,3 +223,17 @@ def test_the_explainer_calls_the_version_that_has_all_traffic(setup, last):
         seen = watch(cluster, service(last, explainer=EXPLAINER), "", seconds=60, path=EXPLAIN)
         assert seen == {"v2", version}
         assert measure(cluster, "", path=EXPLAIN) == {version: 100}
+
+
+@pytest.mark.parametrize("setup", GATEWAYS)
+def test_a_step_without_a_canary_ignores_only_the_tags_of_the_other_steps(setup):
+    other = service(model("w1"), name="n")
+    other["metadata"]["annotations"]["ingressctl.dev/split-in-cluster"] = "true"
+    chain = graph({"serviceName": "n"}, {"serviceName": "m"})
+    with start(other, service(), service(percent=100), chain, setup=setup) as cluster:
+        assert measure(cluster, "blue", host("g")) == {"w1": 100, "v2": 100}
+        cluster.apply(service(model("v2", name="blue")))
+        cluster.settle()
+        cluster.run(120)
+        assert measure(cluster, "blue", host("g")) == {"w1": 100, "v2": 100}
+        assert measure(cluster, "red", host("g")).keys() == {"failed"}

@@ -147,8 +147,8 @@ class TagCallers(Value, frozen=True):
     """In Standard mode, the tags that pass each component although it drops the header."""
     has_public_graph: bool = False
     """Whether a graph may pass on the tag of a client outside the cluster."""
-    has_foreign_tags: bool = False
-    """Whether a graph may send the service a tag that is meant for another step."""
+    foreign_tags: tuple[str, ...] = ()
+    """The tags that a graph may send the service although they are meant for another step."""
     gateway: LocalGateway | Obstacle | None = None
     """In Knative mode, the gateway of the alias that the transformer calls, if it has one."""
 

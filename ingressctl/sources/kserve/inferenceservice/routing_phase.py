@@ -114,7 +114,7 @@ def _read_tag_callers(context: RoutingContext, mode: str) -> TagCallers:
     gateway = None if mode == "Standard" else transformers.find_knative_gateway(service, reader)
     if not context.tags.components and not context.tags.is_enabled:
         return TagCallers(gateway=gateway)
-    has_foreign_tags = graphs.shares_graph_with_canary(service, reader)
+    foreign_tags = graphs.list_foreign_tags(service, reader)
     if mode == "Standard":
         return TagCallers(
             is_forwarded=transformers.does_deployment_forward(service, reader),
@@ -122,14 +122,14 @@ def _read_tag_callers(context: RoutingContext, mode: str) -> TagCallers:
                 name: delivery.list_for_component(service, name, context.draft.fields, reader)
                 for name in OPTIONAL_COMPONENTS
             },
-            has_foreign_tags=has_foreign_tags,
+            foreign_tags=foreign_tags,
         )
     return TagCallers(
         is_forwarded=transformers.is_declared(service),
         does_revision_forward=lambda name: transformers.does_revision_forward(
             name, service, reader
         ),
-        has_foreign_tags=has_foreign_tags,
+        foreign_tags=foreign_tags,
         has_public_graph=graphs.has_public_graph(service, reader),
         gateway=gateway,
     )

@@ -9,9 +9,10 @@ from collections.abc import Iterator
 from datetime import datetime
 
 from ingressctl.api import calls
+from ingressctl.api.annotations.tag_header import read_tag_header
 from ingressctl.api.formats import urls
 from ingressctl.api.formats.mappings import get_mapping, get_text, list_items
-from ingressctl.api.kserve.inferenceservices import InferenceService
+from ingressctl.api.kserve.inferenceservices import LATEST_TAG, InferenceService
 from ingressctl.api.kserve.recorded_mode import read_mode
 from ingressctl.api.refs import Raw, Ref
 from ingressctl.core import backends, callers
@@ -90,13 +91,19 @@ def guard(graph: Raw, reader: Reader, now: datetime) -> TagGuard:
     return TagGuard(record, build_rules)
 
 
-def shares_graph_with_canary(service: InferenceService, reader: Reader) -> bool:
-    """Return whether a graph may send a service without a canary the tags of another step."""
-    return not _has_canary(service) and any(
-        _has_canary(step.service)
+def list_foreign_tags(service: InferenceService, reader: Reader) -> tuple[str, ...]:
+    """Return the tags of other steps that a graph may send to a service without a canary."""
+    if _has_canary(service):
+        return ()
+    header = read_tag_header(service.annotations).lower()
+    tags = {
+        tag
         for graph in callers.list_calling_graphs(service, reader)
         for step in router_headers.list_tagged_steps(graph, reader)
-    )
+        if step.service.ref != service.ref and step.header.lower() == header
+        for tag in _list_hosts(step.service, reader)
+    }
+    return tuple(sorted(tags))
 
 
 def has_public_graph(service: InferenceService, reader: Reader) -> bool:
@@ -206,9 +213,13 @@ def _has_own_host(reader: Reader) -> bool:
 
 
 def _has_canary(service: InferenceService) -> bool:
-    if read_mode(service.status) == "Knative":
-        return len({get_text(item, "revisionName") for item in _list_targets(service)}) > 1
-    return bool(service.canaries)
+    """Return whether a second version has traffic or a tag, or is about to get either."""
+    if read_mode(service.status) != "Knative":
+        return bool(service.canaries or list_items(service.status, "canaryStatuses"))
+    if len({get_text(item, "revisionName") for item in _list_targets(service)}) > 1:
+        return True
+    is_updating = sole_version.has_several_revisions(service, service.status)
+    return is_updating and LATEST_TAG not in sole_version.list_knative_tags(service, service.status)
 
 
 def _list_targets(service: InferenceService) -> list[Raw]:

@@ -46,9 +46,21 @@ def select(
 
 def admit_other_steps(rules: tuple[Rule, ...], context: RoutingContext) -> tuple[Rule, ...]:
     """Return the rules of an in-cluster host, where a graph's tag may be meant for another step."""
-    if not context.tag_callers.has_foreign_tags:
-        return rules
-    return tuple(rule for rule in rules if not rule.refusal)
+    own = {rule.tag for rule in rules}
+    foreign = [tag for tag in context.tag_callers.foreign_tags if tag not in own]
+    admitted: list[Rule] = []
+    for index, rule in enumerate(rules):
+        refused = rule.matches[0].headers[-1].value if rule.refusal else ""
+        if refused == _ANY_TAG:
+            untagged = next(item for item in rules[index:] if not item.pinned)
+            for tag in foreign:
+                passing = replace(untagged, name=f"step-{tag}-{untagged.name}")
+                admitted.append(
+                    require_header(passing, HeaderMatch(context.tags.header, "exact", tag))
+                )
+        if refused not in foreign:
+            admitted.append(rule)
+    return tuple(admitted)
 
 
 def build_tag_rule(rule: Rule, tag: str, split: WeightedBackend, context: RoutingContext) -> Rule:

@@ -73,6 +73,7 @@ def adapt_to_graphs(rules: tuple[Rule, ...], context: RoutingContext) -> tuple[R
 
     A private tag is left to its own host, so that no public graph leads to it.
     """
+    rules = header_rules.admit_other_steps(rules, context)
     if context.tag_callers.has_public_graph:
         service, reader = context.service, context.reader
         private = {
@@ -81,7 +82,7 @@ def adapt_to_graphs(rules: tuple[Rule, ...], context: RoutingContext) -> tuple[R
             for tag in private_hosts.list_private_tags(service.raw, component, reader)
         }
         rules = tuple(rule for rule in rules if rule.tag not in private)
-    return header_rules.admit_other_steps(rules, context)
+    return rules
 
 
 def must_refuse_tags(context: RoutingContext) -> bool:

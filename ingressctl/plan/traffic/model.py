@@ -101,18 +101,6 @@ class TrafficChange(Value, frozen=True):
     is_whole_match: bool = False
     """Whether a shadowed rule keeps no request of its match."""
 
-    def list_matched_headers(self, value: str) -> list[str]:
-        """Return the request's headers with this value, if its rule required them before."""
-        if self.request is None or self.before is None:
-            return []
-        required = {
-            header.name.lower()
-            for item in self.before.rule.matches
-            for header in item.match.headers
-            if header.value == value
-        }
-        return [name for name in sorted(required) if self.request.headers.get(name) == value]
-
     def list_unmatched_headers(self) -> list[str]:
         """Return the request's headers that its rule did not read before."""
         if self.request is None or self.before is None:

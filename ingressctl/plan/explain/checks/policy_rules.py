@@ -168,8 +168,9 @@ def _match_field(name: str, pattern: str, call: RequestAttributes) -> bool | Non
         return _match_path(pattern, call.path)
     if name == "hosts":
         # Istio compares the whole authority, and a client may or may not send a default port.
-        is_port_unknown = ":" in pattern and ":" not in call.host
-        return None if is_port_unknown else _match_string(pattern.lower(), call.host)
+        if ":" in pattern and ":" not in call.host:
+            return None if _match_string(pattern.lower().partition(":")[0], call.host) else False
+        return _match_string(pattern.lower(), call.host)
     if name == "methods":
         return _match_string(pattern, call.method)
     if name in ("namespaces", "principals"):

@@ -26,6 +26,7 @@ from ingressctl.core.table import Table
 from ingressctl.extensions import enforceability
 from ingressctl.extensions.second_hop import envoy_hop
 from ingressctl.finding_codes import codes
+from ingressctl.plan.explain import mistaken_backends
 from ingressctl.plan.explain.checks.gateway_checks import SEPARATE_GATEWAY
 from ingressctl.plan.explain.tracer import Tracer
 from ingressctl.plan.traffic import backend_owners, entry_points, main_url
@@ -224,6 +225,10 @@ def _is_guarded(point: EntryPoint, tracer: Tracer) -> bool:
     if point.request is None:
         return False
     explanation = tracer.trace(point.request, point.request.entry)
+    splits = [leaf.branch.split for leaf in explanation.leaves if leaf.branch]
+    reader = tracer.topology.reader
+    if splits and all(mistaken_backends.judge(split, reader) == "certain" for split in splits):
+        return True  # the leak begins with the edit that corrects the backend
     return any(finding.code in _GUARD_CODES for finding in explanation.findings)
 
 

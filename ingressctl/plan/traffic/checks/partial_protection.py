@@ -7,6 +7,7 @@ from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from ingressctl.api.formats.spelling import format_list
 from ingressctl.api.kserve import route_labels
 from ingressctl.api.refs import Kind, Ref, kind_of, ref_of
+from ingressctl.core.access.policy import requires_credentials
 from ingressctl.core.kinds import AUTHORIZATION_POLICY, HTTP_ROUTE, INGRESS
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader
@@ -76,7 +77,7 @@ def check(context: CheckContext) -> Iterator[Finding]:
     for service, found in by_service.items():
         unprotected = [endpoint for endpoint, policy in found if policy is None]
         policy = next((policy for _, policy in found if policy), None)
-        if policy and unprotected:
+        if policy and unprotected and not requires_credentials(context.reader.get(service) or {}):
             protected = _name_endpoints(item for item, guard in found if guard == policy)
             yield Finding.of(
                 codes.PARTIAL_PROTECTION,

@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
+from ingressctl.api import calls
 from ingressctl.api.annotations.tag_header import read_tag_header
 from ingressctl.api.formats import urls
 from ingressctl.api.formats.mappings import get_mapping, get_text, list_items, omit_keys
 from ingressctl.api.kserve import inferenceservices
 from ingressctl.api.records import replace
-from ingressctl.api.refs import Raw, annotations_of, ref_of
+from ingressctl.api.refs import Raw, Ref, annotations_of
 from ingressctl.api.traffic import FULL_PERCENT
 from ingressctl.core import backends
 from ingressctl.core.kinds import INFERENCE_GRAPH, SERVICE
@@ -19,7 +20,7 @@ from ingressctl.sources import registry
 
 def is_routine(change: TrafficChange, before: RoutingState, after: RoutingState) -> bool:
     """Return whether a change is a normal part of a release, or the purpose of a label."""
-    tests = (_ends_canary, _refuses_ignored_tag, _is_requested, _is_reverted)
+    tests = (_ends_canary, _refuses_idle_tag, _is_requested, _is_reverted)
     return any(test(change, before, after) for test in tests)
 
 
@@ -40,10 +41,10 @@ def _is_reverted(change: TrafficChange, before: RoutingState, after: RoutingStat
 def _is_requested(change: TrafficChange, before: RoutingState, after: RoutingState) -> bool:
     """Return whether a change is the purpose of a visibility label that its owner gains."""
     old, new = before.reader.get(change.owner), after.reader.get(change.owner)
-    if not (old and new and change.is_public):
+    if not (new and change.is_public):
         return False
     if change.kind == "public":
-        return change.owner.group_kind == INFERENCE_GRAPH and _is_published(old, new)
+        return change.owner.group_kind == INFERENCE_GRAPH and _is_published(old or {}, new)
     if change.kind != "lost" or change.before is None:
         return False
     if cluster_local.has_both_local_labels(new):
@@ -56,28 +57,40 @@ def _is_requested(change: TrafficChange, before: RoutingState, after: RoutingSta
 
 
 def _is_published(old: Raw, new: Raw) -> bool:
-    """Return whether the owner decides for a graph that was closed only because of its steps."""
+    """Return whether a graph is labeled exposed, and had no label that decided it before."""
     was_decided = cluster_local.is_marked_private(old) or cluster_local.is_marked_exposed(old)
     return not was_decided and cluster_local.is_marked_exposed(new)
 
 
-def _refuses_ignored_tag(change: TrafficChange, before: RoutingState, after: RoutingState) -> bool:
-    """Return whether only a tag header is refused, whose value selected no version before."""
+def _refuses_idle_tag(change: TrafficChange, before: RoutingState, after: RoutingState) -> bool:
+    """Return whether only a tag header is refused, whose version has ended or never existed."""
     request, old = change.request, change.before
     if change.kind != "lost" or request is None or old is None or not request.headers:
         return False
-    services = [change.owner]
-    if change.owner.group_kind != inferenceservices.KIND:  # a graph or a mapping calls others
-        services = list(map(ref_of, after.reader.list(inferenceservices.KIND)))
     headers = set()
-    for service in services:
-        if (header := _get_tag_header(after.reader.get(service))) in request.headers:
-            earlier = before.reader.get(service)
-            if _get_tag_header(earlier) and request.headers[header] in _list_versions(earlier):
-                return False
-            headers.add(header)
+    for service in _list_reached(change, before):
+        earlier, later = before.reader.get(service), after.reader.get(service)
+        if (header := _get_tag_header(later)) not in request.headers:
+            continue
+        versions = _list_versions(earlier) if _get_tag_header(earlier) else set()
+        if request.headers[header] in versions - _list_ended_tags(earlier, later):
+            return False
+        headers.add(header)
     untagged = replace(request, headers=omit_keys(request.headers, *headers), entry=old.gateway)
     return bool(headers and after.resolve(untagged, provider=old.provider))
+
+
+def _list_reached(change: TrafficChange, state: RoutingState) -> set[Ref]:
+    """Return the models that a request reached, and those that they call."""
+    reader, services = state.reader, change.before.services if change.before else ()
+    behind = (backends.identify(ref, reader) for ref in services if ref.group_kind == SERVICE)
+    pending, reached = [change.owner, *(item.owner for item in behind if item)], set()
+    while pending:
+        if (ref := pending.pop()) not in reached and (obj := reader.get(ref)):
+            reached.add(ref)
+            called = (backends.identify_call(call, reader) for call in calls.list_calls(obj))
+            pending += (item.owner for item in called if item)
+    return reached
 
 
 def _get_tag_header(service: Raw | None) -> str:
@@ -107,30 +120,25 @@ def _list_versions(service: Raw | None) -> set[str]:
     return set(inferenceservices.KNATIVE_TAGS if _list_split_components(service) else ())
 
 
+def _list_ended_tags(old: Raw | None, new: Raw | None) -> set[str]:
+    """All components share the header's values, so `prev` may end with any of their splits."""
+    has_ended_split = _list_split_components(old) - _list_split_components(new)
+    previous = {inferenceservices.PREVIOUS_TAG} if has_ended_split else set()
+    return (_list_canaries(old) - _list_canaries(new)) | previous
+
+
 def _ends_canary(change: TrafficChange, before: RoutingState, after: RoutingState) -> bool:
-    """Return whether the change only removes the host or header of a tag whose canary ended."""
+    """Return whether the change only removes the host of a tag whose canary ended."""
     owner = change.owner
     if change.kind != "lost" or owner.group_kind != inferenceservices.KIND:
         return False
     old, new = before.reader.get(owner), after.reader.get(owner)
-    if new is None:
+    if not (old and new):
         return False
-    tags = _list_canaries(old) - _list_canaries(new)
-    if old and (found := backends.identify_host(old, change.host, before.reader)).variant:
-        is_previous = found.role == "tag" and found.variant == inferenceservices.PREVIOUS_TAG
-        if found.variant in tags or (
-            is_previous and found.component not in _list_split_components(new)
-        ):
-            return True
-    return _is_tag_header_lost(change, tags, old, new)
-
-
-def _is_tag_header_lost(change: TrafficChange, tags: set[str], old: Raw | None, new: Raw) -> bool:
-    """All components share the header's values, so `prev` may end with any of their splits."""
-    still_split = _list_split_components(new)
-    if not still_split or _list_split_components(old) - still_split:
-        tags = tags | {inferenceservices.PREVIOUS_TAG}
-    return any(change.list_matched_headers(tag) for tag in tags)
+    found = backends.identify_host(old, change.host, before.reader)
+    if found.role == "tag" and found.variant == inferenceservices.PREVIOUS_TAG:
+        return found.component not in _list_split_components(new)
+    return found.variant in _list_canaries(old) - _list_canaries(new)
 
 
 def _list_canaries(obj: Raw | None) -> set[str]:

@@ -22,7 +22,7 @@ from ingressctl.finding_codes import codes
 from ingressctl.plan.checks import knative_services
 from ingressctl.plan.describe import owner_chain, ready_state
 from ingressctl.plan.explain import mistaken_backends, pool_members
-from ingressctl.plan.explain.checks import policy_rules
+from ingressctl.plan.explain.checks import policy_rules, unreachable_backends
 from ingressctl.plan.explain.model import Attempt, Explanation, Leaf, iter_leaves
 from ingressctl.plan.explain.tracer import Tracer
 from ingressctl.plan.traffic.checks.request_failures import Failure, FailureFinder
@@ -82,17 +82,21 @@ class UrlChecker:
                     named = finding.with_args(request=f"a request to {url.request.bare_host}")
                     yield named.lower_if(self._is_allowed_with_credentials(url, request))
             elif _is_failure(finding, url) and not self._is_unrelated(finding, url, leaves):
-                is_shown = finding.code == codes.BACKEND_NOT_IN_INPUT and self._has_mistake(leaves)
-                yield replace(finding, failed_urls=frozenset({url.url})) if is_shown else finding
+                yield finding
+        if not url.is_published:
+            yield from self._report_mistakes(url, leaves)
 
         # Check where the request ends.
         if not url.is_published or self._should_be_serving(url.subject):
             yield from self._report_first_failure(url, request, leaves)
 
-    def _has_mistake(self, leaves: Sequence[Leaf]) -> bool:
-        """Return whether a request ends at a model's Service that is probably misnamed."""
-        splits = (leaf.branch.split for leaf in leaves if leaf.branch)
-        return any(mistaken_backends.judge(split, self._context.reader) for split in splits)
+    def _report_mistakes(self, url: TracedUrl, leaves: Sequence[Leaf]) -> Iterator[Finding]:
+        """Report a user-written rule that leads to a Service which its model does not have."""
+        reader = self._tracer.topology.reader  # it has Knative's predicted Services
+        for split in (leaf.branch.split for leaf in leaves if leaf.branch):
+            if mistaken_backends.judge(split, reader):
+                for finding in unreachable_backends.check_presence(split, url.subject, reader):
+                    yield replace(finding, failed_urls=frozenset({url.url}))
 
     def _is_unrelated(self, finding: Finding, url: TracedUrl, leaves: Sequence[Leaf]) -> bool:
         """Return whether a finding is about another owner's route that only shares the host."""

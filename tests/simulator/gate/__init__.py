@@ -1,0 +1,1 @@
+"""Measure the verdict of `check` against the requests of a simulated cluster."""

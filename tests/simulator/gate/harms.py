@@ -1,0 +1,180 @@
+"""Decide from responses alone whether an edit did harm."""
+
+from collections import Counter
+from typing import NamedTuple
+
+from tests.simulator.gate.repository import Repository
+from tests.simulator.network import TAG_HEADER
+
+
+class Response(NamedTuple):
+    """The share of a request that is answered, who answers it, and the first error."""
+
+    share: float
+    models: frozenset[str]
+    versions: Counter
+    error: str
+
+
+class Responses(NamedTuple):
+    authorized: Response
+    anonymous: Response
+
+
+class Harm(NamedTuple):
+    """What a request shows, and the key of `EXCEPTIONS` that allows it, if any."""
+
+    text: str
+    exception: str = ""
+
+
+class State(NamedTuple):
+    repository: Repository
+    responses: dict
+
+    @property
+    def open_models(self):
+        """The models that anonymous clients reach, other than through an exposed graph."""
+        main = self.repository.main
+        intended = {main.format_host("g")} if main.is_graph_exposed else set()
+        calls = (call for call in self.responses if _is_public(call) and call.host not in intended)
+        return {name for call in calls for name in self.responses[call].anonymous.models}
+
+    @property
+    def restricted_models(self):
+        """The models whose owner asks for credentials or privacy."""
+        models = (self.repository.main, self.repository.other)
+        return {item.names.name for item in models if item.has_keys or item.is_private}
+
+
+def find(before, after):
+    """Yield each harm, including those that an exception allows."""
+    for call in before.responses:
+        name = next((name for name, test in EXCEPTIONS.items() if test(call, before, after)), "")
+        yield from (Harm(text, name) for text in _compare(call, before, after))
+    yield from (Harm(text) for text in _find_new_failures(before, after))
+
+
+def _find_new_failures(before, after):
+    for model in after.open_models & after.restricted_models - before.restricted_models:
+        yield f"{model} is restricted, but stays open"
+    for rule in set(after.repository.rules) - set(before.repository.rules):
+        own = (call for call in after.responses if _find_rule(call, after.repository) == rule)
+        responses = [after.responses[call].authorized for call in own]
+        if responses and not any(item.share for item in responses):
+            yield f"{rule} never answers: {responses[0].error}"
+    for call in _list_wanted(after) - _list_wanted(before):
+        if not (response := after.responses[call].authorized).share:
+            yield f"{call} never answers: {response.error}"
+
+
+def _compare(call, before, after):
+    old, new = before.responses[call], after.responses[call]
+    if new.authorized.share < old.authorized.share:
+        yield f"{call} is lost: {new.authorized.error}"
+    elif new.anonymous.share < old.anonymous.share:
+        yield f"{call} is lost for anonymous clients: {new.anonymous.error}"
+    elif _reaches_other_model(call, before, after):
+        yield f"{call} moves from {set(old.authorized.models)} to {set(new.authorized.models)}"
+    if not _is_public(call):
+        return
+    was_broken = _find_rule(call, before.repository) and not old.authorized.share
+    if _skips_canary(call, after) and not (was_broken or _skips_canary(call, before)):
+        yield f"{call} never reaches the canary"
+    if new.anonymous.share and old.authorized.share and not old.anonymous.share:
+        yield f"{call} no longer needs credentials"
+    elif gained := (new.anonymous.models - old.anonymous.models) & _list_guarded(before, after):
+        yield f"{call} exposes {set(gained)}"
+
+
+def _is_public(call):
+    return not call.host.endswith(".svc.cluster.local")
+
+
+def _list_wanted(state):
+    """Return the requests for the main hosts that no label makes private."""
+    main = state.repository.main
+    own = main.list_own_calls()[:1] if main.is_running else []
+    public = (call for call in own if not main.is_host_private(call.host))
+    return {*public, *main.list_graph_calls()}
+
+
+def _skips_canary(call, state):
+    main, response = state.repository.main, state.responses[call].authorized
+    is_split = call.is_split and main.canary and main.max_percent and "m" in response.models
+    return is_split and ":explain" not in call.path and not response.versions[main.canary.version]
+
+
+def _list_guarded(before, after):
+    """Return the models that anonymous clients must not reach, before or after the edit."""
+    return before.restricted_models | after.restricted_models
+
+
+def _reaches_other_model(call, before, after):
+    """Return whether another model takes a request from a rule that its owner left as it was."""
+    old, new = (state.responses[call].authorized.models for state in (before, after))
+    if not (old and new) or old == new:
+        return False
+    rule, taker = (_find_rule(call, state.repository) for state in (before, after))
+    if rule is None or taker is None:
+        return True
+    is_narrower = len(taker.match[1]) > len(rule.match[1])  # it singles these requests out
+    return rule in after.repository.rules and not is_narrower
+
+
+def _find_rule(call, repository):
+    """Return the hand-written rule that takes a request: Istio's first, or the most specific."""
+    rules = [rule for rule in repository.rules if rule.accepts(call)]
+    if repository.installation.provider != "istio":
+        rules.sort(key=lambda rule: (rule.match[0] != "exact", -len(rule.match[1])))
+    return next(iter(rules), None)
+
+
+def _is_ended_tag(call, before, after):
+    """The request names a version that the manifest no longer has."""
+    old, new = before.repository.main, after.repository.main
+    if call.is_split or not (old.canary and new.has_tags and new.is_running):
+        return False
+    tag = dict(call.headers).get(TAG_HEADER) or call.host.partition("-")[0]
+    if old.mode == "Knative":
+        return tag == "prev" and (not new.canary or new.percent == 100)
+    return tag == old.canary.name and tag != (new.canary and new.canary.name)
+
+
+def _is_idle_tag(call, before, after):
+    """The tag header selected no version before, so its refusal replaces a wrong answer."""
+    old, new = before.repository.main, after.repository.main
+    tag = dict(call.headers).get(TAG_HEADER)
+    is_version = old.canary and (old.mode == "Knative" or tag in ("stable", old.canary.name))
+    return bool(tag and new.has_tags and not (old.has_tags and is_version))
+
+
+def _asks_for_keys(call, before, after):
+    """The owner adds API keys, and clients that have one are still answered."""
+    old, new = before.responses[call].authorized, after.responses[call].authorized
+    has_new_keys = after.repository.main.has_keys and not before.repository.main.has_keys
+    return has_new_keys and new.share >= old.share and not after.responses[call].anonymous.share
+
+
+def _asks_for_privacy(call, before, after):
+    """The owner labels the component to which the host leads as cluster-local."""
+    old, new = before.repository.main, after.repository.main
+    is_labeled = new.private_component and not old.is_host_private(call.host)
+    return is_labeled and call in new.list_own_calls() and new.is_host_private(call.host)
+
+
+def _publishes_graph(call, before, after):
+    """The owner labels the graph as exposed, so that anyone may call its models through it."""
+    new = after.repository.main
+    is_opened = after.responses[call].anonymous.share > before.responses[call].anonymous.share
+    return new.is_graph_exposed and call in new.list_graph_calls() and is_opened
+
+
+EXCEPTIONS = {
+    "the tag of a finished canary": _is_ended_tag,
+    "a tag that selected no version": _is_idle_tag,
+    "new API keys": _asks_for_keys,
+    "a component's own visibility label": _asks_for_privacy,
+    "a graph that is labeled exposed": _publishes_graph,
+}
+"""The changes in responses that are the purpose of an edit. The gate should pass them."""

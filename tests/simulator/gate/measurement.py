@@ -1,0 +1,204 @@
+"""Apply drawn edits to a simulated cluster, and compare their harm with the verdict of `check`.
+
+Run it as ``python -m tests.simulator.gate.measurement [EDITS [SEED]]``.
+"""
+
+import json
+import logging
+import subprocess
+import sys
+import tempfile
+from collections import Counter
+from pathlib import Path
+from random import Random
+from typing import NamedTuple
+
+from ingressctl.api.formats import urls
+from ingressctl.api.formats.mappings import get_text
+from ingressctl.api.refs import labels_of
+from ingressctl.core.kinds import INFERENCE_SERVICE
+from ingressctl.core.snapshot import Reader
+from ingressctl.reconcile.admission import decisions
+from tests.cli import cli_runner
+from tests.simulator import installations
+from tests.simulator.cluster import Cluster
+from tests.simulator.gate import harms
+from tests.simulator.gate.policies import GuardedNetwork
+from tests.simulator.gate.repository import Repository, draw_edit
+from tests.simulator.manifests import Call
+
+EDITS_PER_SEED = 10
+GATEWAYS = ("istio", "gateway_api", "istio", "envoy_gateway")
+MAX_FALSE_ALARM_RATE = 0.01
+DRAIN_SECONDS = 70
+"""The second hop keeps a route for a minute."""
+
+
+class Trial(NamedTuple):
+    """One edit, with the harm that requests show and the verdict of the gate."""
+
+    name: str
+    before: Repository
+    after: Repository
+    observed: list[harms.Harm]
+    is_failed: bool
+    output: str
+
+    @property
+    def is_harmful(self):
+        return any(not harm.exception for harm in self.observed)
+
+    @property
+    def is_miss(self):
+        return self.is_harmful and not self.is_failed
+
+    @property
+    def is_false_alarm(self):
+        return self.is_failed and not self.is_harmful
+
+    def __str__(self):
+        lines = (
+            *(harm.text for harm in self.observed),
+            describe_edit(self.before, self.after),
+            self.output,
+        )
+        return "\n".join((self.name, *lines)).strip().replace("\n", "\n    ")
+
+
+def describe_edit(before, after):
+    """List the fields that are set, with the new value of those that change."""
+    old, new = _list_fields(before), _list_fields(after)
+    return "; ".join(
+        f"{name}={value}" if value == new[name] else f"{name}={value} -> {new[name]}"
+        for name, value in old.items()
+        if (value or new[name]) and name not in ("names", "label")
+    )
+
+
+def _list_fields(repository):
+    other = repository.other
+    return (
+        vars(repository)
+        | vars(repository.main)
+        | {"main": "", "other": (other.mode, other.is_private)}
+    )
+
+
+def write(path, objects):
+    path.write_text(json.dumps({"apiVersion": "v1", "kind": "List", "items": list(objects)}))
+    return path
+
+
+def run_gate(new, baseline, *flags):
+    """Run `check` as a pull request does, on the files of a cluster that only ingressctl runs."""
+    words = ("check", "-f", new, "--against", baseline, "--prune", "--setup", "ingressctl")
+    return cli_runner.run(*words, *flags, variables={"COLUMNS": "300"})
+
+
+def check_commit(before, after, folder):
+    """Commit one version of the repository, and run the gate on the other."""
+    write(folder / "all.json", before.build().values())
+    identity = ("-c", "user.name=test", "-c", "user.email=test@example.com")
+    for words in (("init",), ("add", "."), ("commit", "--allow-empty", "-m", "Update")):
+        subprocess.run(["git", "-C", folder, *identity, *words], check=True, capture_output=True)
+    return run_gate(write(folder / "all.json", after.build().values()), "git:HEAD")
+
+
+def deploy(cluster, old, new):
+    """Apply a repository as a deployer does, and wait until the cluster has settled."""
+    manifests = new.build()
+    for ref in (old.build() if old else {}).keys() - manifests.keys():
+        cluster.api.remove(ref)
+    cluster.apply(*manifests.values())
+    cluster.settle()
+    cluster.run(DRAIN_SECONDS)
+    cluster.settle()
+
+
+def is_refused(cluster, repository):
+    """Return whether the webhook refuses one of the manifests, so that the edit never lands."""
+    installation = cluster.installation
+    reader = Reader(cluster.snapshot, installation.settings, providers=installation.providers)
+    return any(
+        decisions.review_object(obj, cluster.get(obj), reader).errors
+        for ref, obj in repository.build().items()
+        if ref.group == "serving.kserve.io"
+    )
+
+
+def list_addresses(cluster):
+    """Return a request for the in-cluster address that each service publishes."""
+    services = cluster.api.list_kind(INFERENCE_SERVICE)
+    published = (get_text(obj, "status", "address", "url") for obj in services)
+    return [Call(urls.get_host(url)) for url in published if url]
+
+
+def send_all(cluster, repository, calls):
+    """Return what each request gets, with credentials and without."""
+    network = GuardedNetwork(cluster, repository)
+
+    def send(call, has_key):
+        answers = network.send(call.host, call.path, call.headers, has_key=has_key)
+        pods = (cluster.api.objects[item.deployment] for item in answers if item.deployment)
+        models = {labels_of(obj)["serving.kserve.io/inferenceservice"] for obj in pods}
+        failures = [f"{item.status} {item.text}" for item in answers if item.status != 200]
+        share = round(sum(item.share for item in answers if item.status == 200), 6)
+        versions = Counter()
+        for item in answers:
+            versions[item.text] += item.share
+        return harms.Response(share, frozenset(models), versions, next(iter(failures), ""))
+
+    return {call: harms.Responses(send(call, True), send(call, False)) for call in calls}
+
+
+def run_trials(seed, folder):
+    """Yield the trials of one cluster. A harmful edit is usually reverted by the next one."""
+    random = Random(seed)
+    installation = installations.BY_NAME[GATEWAYS[seed % len(GATEWAYS)]].without_guard()
+    before, revert = Repository.draw(random, installation), None
+    with Cluster(installation, seed) as cluster:
+        deploy(cluster, None, before)
+        for number in range(EDITS_PER_SEED):
+            name, after = ("revert", revert) if revert else draw_edit(before, random)
+            result = check_commit(before, after, folder)
+            if is_refused(cluster, after):
+                found, reached = [harms.Harm("the webhook refuses it")], before
+            else:
+                calls = dict.fromkeys(
+                    (*before.list_calls(), *after.list_calls(), *list_addresses(cluster))
+                )
+                earlier = harms.State(before, send_all(cluster, before, calls))
+                deploy(cluster, before, after)
+                later = harms.State(after, send_all(cluster, after, calls))
+                found, reached = list(harms.find(earlier, later)), after
+            label = f"seed {seed}, edit {number} ({name})"
+            trial = Trial(label, before, after, found, bool(result.code), result.out)
+            yield trial
+            may_revert = trial.is_harmful and reached is after and name != "revert"
+            revert, before = before if may_revert and random.random() < 0.7 else None, reached
+
+
+def main(edits=1000, first_seed=0):
+    """Print each wrong verdict and the totals. Return whether the gate is good enough."""
+    totals, exceptions = Counter(), Counter()
+    logging.disable(logging.WARNING)  # the controller logs each finding
+    with tempfile.TemporaryDirectory() as folder:
+        for seed in range(first_seed, first_seed + edits // EDITS_PER_SEED):
+            for trial in run_trials(seed, Path(folder)):
+                totals.update(harmful=int(trial.is_harmful))
+                exceptions.update({harm.exception for harm in trial.observed} - {""})
+                if trial.is_miss or trial.is_false_alarm:
+                    kind = "missed" if trial.is_miss else "false alarm"
+                    totals[kind] += 1
+                    print(f"{kind}: {trial}", flush=True)
+    for name, count in exceptions.most_common():
+        print(f"exception in {count} edits: {name}")
+    print(
+        f"{edits} edits, {totals['harmful']} harmful: "
+        f"{totals['missed']} missed, {totals['false alarm']} false alarms"
+    )
+    return not totals["missed"] and totals["false alarm"] <= edits * MAX_FALSE_ALARM_RATE
+
+
+if __name__ == "__main__":
+    sys.exit(not main(*map(int, sys.argv[1:])))

@@ -1,0 +1,63 @@
+"""Files and a dump of the cluster that they settled in give the same findings for an edit."""
+
+import json
+from random import Random
+
+import pytest
+
+from tests import tiers
+from tests.cli.conftest import alone  # noqa: F401
+from tests.simulator import installations
+from tests.simulator.cluster import Cluster
+from tests.simulator.gate import measurement
+from tests.simulator.gate.repository import Repository, draw_edit
+
+LAST_APPLIED = "kubectl.kubernetes.io/last-applied-configuration"
+EDITS_PER_SEED = 4
+
+
+def draw_baseline(random, installation):
+    """Return a repository without a rollout, whose history only a cluster has."""
+    repository = Repository.draw(random, installation)
+    for _ in range(random.randrange(8)):
+        _, edited = draw_edit(repository, random)
+        is_rollout = edited.main.has_plan or (edited.main.canary and edited.main.mode == "Knative")
+        repository = repository if is_rollout else edited
+    return repository
+
+
+def dump(repository, seed):
+    """Return the objects of a settled cluster, as `kubectl apply` and the controller left them."""
+    manifests = repository.build()
+    with Cluster(repository.installation, seed) as cluster:
+        measurement.deploy(cluster, None, repository)
+        stored = dict(cluster.api.objects)
+    for ref, manifest in manifests.items():
+        metadata = stored[ref]["metadata"]
+        annotations = {**metadata.get("annotations", {}), LAST_APPLIED: json.dumps(manifest)}
+        stored[ref] = {**stored[ref], "metadata": {**metadata, "annotations": annotations}}
+    return stored.values()
+
+
+def list_introduced(new, baseline):
+    report = json.loads(measurement.run_gate(new, baseline, "-o", "json").out)
+    return {
+        (item["code"], item["level"], item["objects"][0]["name"])
+        for item in report["introduced"]
+        if item["level"] != "info"
+    }
+
+
+@pytest.mark.parametrize("seed", tiers.sample(range(40), 2))
+def test_files_and_a_dump_give_the_same_findings(seed, tmp_path):
+    random = Random(seed)
+    gateway = measurement.GATEWAYS[seed % len(measurement.GATEWAYS)]
+    before = draw_baseline(random, installations.BY_NAME[gateway])
+    files = measurement.write(tmp_path / "files.json", before.build().values())
+    stored = measurement.write(tmp_path / "dump.json", dump(before, seed))
+    for _ in range(EDITS_PER_SEED):
+        name, after = draw_edit(before, random)
+        if before.build().keys() <= after.build().keys():  # a dump does not show what Git deployed
+            new = measurement.write(tmp_path / "new.json", after.build().values())
+            edit = (name, measurement.describe_edit(before, after))
+            assert list_introduced(new, files) == list_introduced(new, stored), edit

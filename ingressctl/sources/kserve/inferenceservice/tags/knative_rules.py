@@ -106,7 +106,8 @@ def _build_sole_version_rules(rule: Rule, component: str, context: RoutingContex
     """Let the tag of the revision with all traffic pass a component that drops the header."""
     sole = sole_version.list_knative_tags(context.service, context.draft.fields)
     own = {item.tag: item for item in _build_revision_rules(rule, component, context)}
-    passed = (tag for tag in _list_shared_tags(context) if tag in sole)
+    private = private_hosts.list_private_tags(context.service.raw, "predictor", context.reader)
+    passed = sorted(sole.difference(private))  # they need no host of the predictor's to be ready
     return [own.get(tag) or header_rules.build_forwarding_rule(rule, tag) for tag in passed]
 
 

@@ -51,7 +51,7 @@ def test_a_cluster_local_service_is_named_with_a_url_that_works(explain, mode, p
     url = out.partition("help: call ")[2].split()[0]
     assert url.endswith(f".growth.svc.cluster.local{path}")
     inside = explain(url, objects, "--provider", provider)
-    has_alias = mode == "Standard" and provider in ("istio", "envoy")
+    has_alias = mode == "Standard" and provider in ("istio", "gateway_api", "envoy")
     assert f"{80 if has_alias else 100} %  churn-predictor" in inside
     assert "is cluster-local" not in inside
 

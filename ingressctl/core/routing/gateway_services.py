@@ -8,7 +8,8 @@ from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.gateway_features import ENVOY_GATEWAY
 from ingressctl.api.refs import Raw, Ref, annotations_of, ref_of
 from ingressctl.core import naming, presence
-from ingressctl.core.kinds import GATEWAY, GATEWAY_CLASS, ISTIO_GATEWAY, SERVICE
+from ingressctl.core.kinds import GATEWAY, GATEWAY_CLASS, SERVICE
+from ingressctl.core.provider import get_traits
 from ingressctl.core.routing import envoy_proxies
 from ingressctl.core.snapshot import Reader
 
@@ -68,7 +69,9 @@ def list_marked(reader: Reader) -> list[tuple[str, str]]:
 
     Only those beside the configuration count, or a tenant could draw others' calls to its own.
     """
-    kinds = (kind for kind in (GATEWAY, ISTIO_GATEWAY) if kind not in reader.settings.absent)
+    kinds = sorted(
+        {kind for item in reader.providers.values() for kind in get_traits(item).gateway_kinds}
+    )
     return [
         ("/".join(ref_of(obj)[2:]), qualify(annotations_of(obj).get(_LOCAL_SERVICE, ""), reader))
         for kind in kinds

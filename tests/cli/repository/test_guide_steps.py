@@ -29,12 +29,6 @@ def read_block(guide, text):
     return yaml.safe_load(next(block for block in blocks if text in block))
 
 
-def expect_missing_gateway(request, setup, provider):
-    if (setup, provider) == ("ingressctl", "gateway_api"):
-        reason = "without its ConfigMap, the chart's cluster-local gateway is taken to be missing"
-        request.applymarker(pytest.mark.xfail(reason=reason, strict=True))
-
-
 class Branch:
     """A repository with the service `iris`, in which each edit is checked and then committed."""
 
@@ -135,8 +129,7 @@ def test_a_canary_is_reverted(mode, setup, provider):
 
 
 @pytest.mark.parametrize(("setup", "provider"), tiers.sample(ROUTED))
-def test_a_canary_is_called_by_a_transformer(setup, provider, request):
-    expect_missing_gateway(request, setup, provider)
+def test_a_canary_is_called_by_a_transformer(setup, provider):
     branch = Branch("Standard", setup, provider)
     branch.patch(**read_block("canaries.md", "--predictor_host"))
     branch.add_canary()
@@ -145,9 +138,7 @@ def test_a_canary_is_called_by_a_transformer(setup, provider, request):
 
 @in_setups("kserve")
 @pytest.mark.parametrize("has_transformer", [False, True], ids=["direct", "transformer"])
-def test_a_tagged_canary_is_promoted(mode, setup, provider, has_transformer, request):
-    if has_transformer and mode == "Standard":
-        expect_missing_gateway(request, setup, provider)
+def test_a_tagged_canary_is_promoted(mode, setup, provider, has_transformer):
     branch = Branch(mode, setup, provider)
     branch.annotate(read_block("tag-routing.md", "enable-tag-routing"))
     if has_transformer and setup != "kserve":

@@ -119,7 +119,7 @@ def _check_built_in(gateway: LocalGateway, reader: Reader) -> Obstacle | None:
     """KServe's default is Istio's gateway. It only passes in input that has no configuration."""
     settings, stock = reader.settings, str(_DEFAULTS["localGatewayService"])
     if gateway.host in (stock, dns.move_to_cluster_domain(stock, settings.cluster_domain)):
-        if not reader.exists(Ref(*CONFIG_MAP, settings.config_namespace, configuration.NAME)):
+        if not _has_configuration(reader):
             return None
         return Obstacle(
             "ingress.localGatewayService is KServe's default, which is Istio's gateway",
@@ -143,7 +143,7 @@ def _resolve(gateway: LocalGateway, namespace: str, reader: Reader) -> LocalGate
         is_istios_name = own != of_istio and gateway.name == _DEFAULTS["localGateway"]
         if is_istios_name and _may_run_knatives(of_istio, reader):
             gateway = replace(gateway, provider=_ISTIO)
-        elif is_istios_name or presence.is_missing(own, reader):
+        elif (is_istios_name and _has_configuration(reader)) or presence.is_missing(own, reader):
             return _describe_missing(own, reader)
         return _check_exposure(gateway, own, reader) or _check_service(gateway, reader) or gateway
     if ref != own:
@@ -157,12 +157,15 @@ def _resolve(gateway: LocalGateway, namespace: str, reader: Reader) -> LocalGate
     )
 
 
+def _has_configuration(reader: Reader) -> bool:
+    """Return whether the input has the ConfigMap. Files lack the one that the chart writes."""
+    return reader.exists(Ref(*CONFIG_MAP, reader.settings.config_namespace, configuration.NAME))
+
+
 def _may_run_knatives(ref: Ref, reader: Reader) -> bool:
     """Return whether files with KServe's configuration leave it open if that gateway exists."""
-    settings = reader.settings
-    has_config = reader.exists(Ref(*CONFIG_MAP, settings.config_namespace, configuration.NAME))
-    is_usual = has_config and bool(settings.beside_kserve) and _ISTIO in reader.providers
-    return is_usual and not presence.is_missing(ref, reader)
+    is_usual = bool(reader.settings.beside_kserve) and _ISTIO in reader.providers
+    return is_usual and _has_configuration(reader) and not presence.is_missing(ref, reader)
 
 
 def _describe_missing(ref: Ref, reader: Reader) -> Obstacle:

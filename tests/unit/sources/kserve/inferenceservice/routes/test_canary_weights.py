@@ -151,7 +151,8 @@ def test_only_the_canary_that_gets_a_new_model_waits_for_its_higher_weight():
           - {trafficPercent: 30, predictor: {name: green}}
     """
     routes = deploy_running(blue=10, green=5).build_routes(edited)
-    weights = [[split.weight for split in route.groups[0].rules[0].splits] for route in routes]
+    groups = (group for route in routes for group in route.groups[:1])
+    weights = [[split.weight for split in group.rules[0].splits] for group in groups]
     assert weights == [[60, 10, 30]] * 2
 
 

@@ -56,6 +56,13 @@ def find(before, after):
 
 
 def _find_new_failures(before, after):
+    for call, old in before.responses.items():
+        was_broken = _find_rule(call, before.repository) and not old.authorized.share
+        is_new = not (was_broken or _skips_canary(call, before))
+        if is_new and _is_public(call) and _skips_canary(call, after):
+            yield f"{call} never reaches the canary"
+    if _escapes_plan(before, after):
+        yield "the canary gets more traffic than its plan has allowed"
     for model in after.open_models & after.restricted_models - before.restricted_models:
         yield f"{model} is restricted, but stays open"
     for rule in set(after.repository.rules) - set(before.repository.rules):
@@ -78,9 +85,6 @@ def _compare(call, before, after):
         yield f"{call} moves from {set(old.authorized.models)} to {set(new.authorized.models)}"
     if not _is_public(call):
         return
-    was_broken = _find_rule(call, before.repository) and not old.authorized.share
-    if _skips_canary(call, after) and not (was_broken or _skips_canary(call, before)):
-        yield f"{call} never reaches the canary"
     if new.anonymous.share and old.authorized.share and not old.anonymous.share:
         yield f"{call} no longer needs credentials"
     elif gained := (new.anonymous.models - old.anonymous.models) & _list_guarded(before, after):
@@ -97,6 +101,17 @@ def _list_wanted(state):
     own = main.list_own_calls()[:1] if main.is_running else []
     public = (call for call in own if not main.is_host_private(call.host))
     return {*public, *main.list_graph_calls()}
+
+
+def _escapes_plan(before, after):
+    """Return whether a plan is removed, and its unfinished canary gets a larger share."""
+    old, new = before.repository.main, after.repository.main
+    is_promotion = old.mode == "Standard" and not new.canary  # the predictor takes its model
+    if not (old.has_plan and old.canary) or new.has_plan or is_promotion:
+        return False
+    call, version = old.list_own_calls()[0], old.canary.version
+    shares = [state.responses[call].authorized.versions[version] for state in (before, after)]
+    return round(shares[1] - shares[0], 6) > 0
 
 
 def _skips_canary(call, state):

@@ -175,7 +175,9 @@ def run_trials(seed, folder):
             trial = Trial(label, before, after, found, bool(result.code), result.out)
             yield trial
             may_revert = trial.is_harmful and reached is after and name != "revert"
-            revert, before = before if may_revert and random.random() < 0.7 else None, reached
+            is_outage = not after.main.is_running  # no later edit could change a response
+            is_reverted = may_revert and (random.random() < 0.7 or is_outage)
+            revert, before = (before if is_reverted else None), reached
 
 
 def main(edits=1000, first_seed=0):

@@ -92,8 +92,10 @@ class Repository:
             Call(other.format_host("n"), PATHS[1]),
             *(Call(host, path) for host in HOSTS for path in (*PATHS, *OTHER_PATHS)),
             *(
-                Call(self.main.format_host(name), headers=((TAG_HEADER, tag),), is_split=False)
-                for name in ("m", "g")
+                Call(
+                    self.main.format_host(name), path, headers=((TAG_HEADER, tag),), is_split=False
+                )
+                for name, path in (("m", PATHS[0]), ("m", "/v1/models/m:explain"), ("g", PATHS[0]))
                 for tag in ("stable", "blue", "green", "latest", "prev")
             ),
         ]

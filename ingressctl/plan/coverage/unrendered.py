@@ -61,7 +61,7 @@ NOT_COMPARED = Cause(
     is_minor=True,
 )
 
-_NAMED_AFTER_FILES = ("Plugin", "Template", "Unit", "Values")
+_NAMED_AFTER_FILES = ("Plugin", "Remote", "Setting", "Template", "Unit", "Values")
 _SOURCE_KINDS = (
     "Application",
     "ApplicationSet",

@@ -5,7 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator
 from datetime import UTC, datetime
 
-from ingressctl.api.formats.mappings import get_mapping
+from ingressctl.api.admission.scaling import CLASS_ANNOTATION
+from ingressctl.api.formats.mappings import get_mapping, list_items
 from ingressctl.api.kserve import inferenceservices
 from ingressctl.api.refs import Ref
 from ingressctl.core.kinds import DEPLOYMENT, SERVICE
@@ -24,7 +25,10 @@ def check(context: CheckContext) -> Iterator[Finding]:
     now = context.simulation.now or datetime.now(UTC)
     for ref, obj in context.list_objects(inferenceservices.KIND):
         step = context.steps.get(ref)
-        if step is None or not get_mapping(obj, "spec").get("canary"):
+        canaries = list_items(obj.get("spec"), "canary")
+        holders = (obj["metadata"], *(get_mapping(item, "predictor") for item in canaries))
+        has_class = any(CLASS_ANNOTATION in get_mapping(item, "annotations") for item in holders)
+        if not (step and canaries and has_class):  # the default class keeps one replica
             continue
         routed = {item.service for item in stored_routes.iter_route_backends(step.outcome.routes)}
         children = kserve_controller.reconcile(obj, context.reader, now).children

@@ -277,9 +277,8 @@ class Callers:
 
     def _build_callers(self) -> list[Object]:
         nodes = {"root": {"routerType": "Sequence", "steps": [{"serviceName": "m"}]}}
-        headers = {} if self._is_beside_kserve else {"requestHeaders": [TAG_HEADER]}
         graph = self._frame(
-            *("serving.kserve.io/v1alpha1", "InferenceGraph", "g", {"nodes": nodes, **headers}),
+            *("serving.kserve.io/v1alpha1", "InferenceGraph", "g", {"nodes": nodes}),
             annotations={"serving.kserve.io/deploymentMode": "Standard"},
             labels={_VISIBILITY: "exposed"},
         )

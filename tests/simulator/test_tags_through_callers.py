@@ -108,7 +108,7 @@ def test_the_tag_of_the_version_with_all_traffic_passes_a_transformer_that_drops
         assert measure(cluster, "stable") == {"v1": 100}
 
 
-@pytest.mark.parametrize("setup", ["istio", "beside"])
+@pytest.mark.parametrize("setup", ["istio", "gateway_api", "beside"])
 def test_latest_passes_a_transformer_during_an_ordinary_knative_update(setup):
     def with_model(version, **fields):
         return service(model(version, **fields), mode="Knative", transformer=TRANSFORMER)
@@ -117,7 +117,11 @@ def test_latest_passes_a_transformer_during_an_ordinary_knative_update(setup):
         cluster.pods.default_start_seconds = 20
         assert watch(cluster, with_model("v2"), "latest") == {"v1", "v2"}
         assert "v3" not in watch(cluster, with_model("v3", canaryTrafficPercent=0), "prev")
-        assert (measure(cluster, "prev"), measure(cluster, "latest")) == ({"v2": 100}, FAILED)
+        previous = FAILED if setup == "beside" else {"v2": 100}  # KServe's next share cannot wait
+        assert (measure(cluster, "prev"), measure(cluster, "latest")) == (previous, FAILED)
+        raised = with_model("v3", canaryTrafficPercent=50)
+        assert "v3" not in watch(cluster, raised, "prev", seconds=20)
+        assert measure(cluster, "") == {"v2": 50, "v3": 50}
 
 
 @pytest.mark.parametrize("setup", [*GATEWAYS, "beside"])

@@ -58,10 +58,9 @@ def reconcile(scope: ServiceScope, now: datetime) -> ComponentsResult:
     else:
         result.deletes = _list_stale_workloads(scope, result)
     handover.reconcile(scope, result, now)  # some of those must stay while they serve
-    if scope.is_standard and not result.errors:
-        sole_version.update(
-            scope, now, is_needed=delivery.may_drop_tags(scope.service, scope.reader)
-        )
+    if not result.errors:
+        is_needed = delivery.may_drop_tags(scope.service, scope.mode, scope.reader)
+        sole_version.update(scope, result, now, is_needed=is_needed)
     bypassed_canaries.report(scope)
     return result
 

@@ -22,13 +22,15 @@ from ingressctl.sources.kserve.inferenceservice.tags import names, sole_version,
 from ingressctl.sources.kserve.inferenceservice.workloads import split_bypass
 
 
-def may_drop_tags(service: InferenceService, reader: Reader) -> bool:
-    """Return whether a Standard-mode service has tags, and a caller that may not forward them."""
+def may_drop_tags(service: InferenceService, mode: str, reader: Reader) -> bool:
+    """Return whether a service has tags, and a caller that may not forward them."""
     if not (
         is_tag_routing_requested(service.annotations) and reader.is_enabled(Switch.TAG_ROUTING)
     ):
         return False
     for call in calls.list_calls(service.raw):
+        if mode != "Standard":
+            return True
         if call.kind == "explainer":
             if call.host or split_bypass.is_meshed(
                 service, in_cluster.select(service, reader), call, reader

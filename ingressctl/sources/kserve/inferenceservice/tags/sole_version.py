@@ -2,7 +2,8 @@
 
 In Standard mode, one gateway lets such a tag pass and another one has the weights, so the two must
 change in order. The status records the tags for that purpose. They are `pending` until the gateways
-serve the weights, and `ending` until they serve the refusal, for which the weights wait.
+serve the weights, and `ending` until they serve the refusal, for which the weights wait. The tag
+`prev` of a Knative-mode canary at 0% ends in the same way.
 """
 
 from __future__ import annotations
@@ -27,6 +28,7 @@ from ingressctl.api.traffic import FULL_PERCENT
 from ingressctl.core import control_annotations, waits
 from ingressctl.core.status import route_status, stored_routes
 from ingressctl.core.status.route_status import SOLE_VERSION_ANNOTATION
+from ingressctl.sources.kserve.inferenceservice.phase_result import ComponentsResult
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
 from ingressctl.sources.kserve.inferenceservice.tags import names
 from ingressctl.sources.kserve.inferenceservice.workloads import canary_updates
@@ -38,6 +40,9 @@ class _Record(msgspec.Struct, frozen=True, omit_defaults=True):
     tags: tuple[str, ...] = ()
     state: _State = "valid"
     since: str = ""
+
+
+_PREVIOUS = _Record((PREVIOUS_TAG,))
 
 
 def list_standard_tags(service: InferenceService, status: Raw) -> frozenset[str]:
@@ -57,7 +62,11 @@ def list_knative_tags(service: InferenceService, status: Raw) -> frozenset[str]:
     if rollouts.read_plan(service.raw) or rollout_pins.get_pinned(service.raw, "predictor"):
         return frozenset()
     percent = service.spec.predictor.canaryTrafficPercent
-    tag = {None: LATEST_TAG, FULL_PERCENT: LATEST_TAG, 0: PREVIOUS_TAG}.get(percent)
+    tag = LATEST_TAG if percent in (None, FULL_PERCENT) else ""
+    if (
+        percent == 0 and _read(status) == _PREVIOUS
+    ):  # it is recorded only if the next share can wait
+        tag = PREVIOUS_TAG
     serving = {get_text(item, "revisionName") for item in traffic if item.get("percent")}
     return frozenset((tag,) if tag and serving == {revisions.get(tag)} else ())
 
@@ -74,12 +83,16 @@ def has_several_revisions(service: InferenceService, status: Raw) -> bool:
     return len(revisions - {""}) > 1
 
 
-def update(scope: ServiceScope, now: datetime, *, is_needed: bool) -> None:
-    """Record a Standard-mode service's sole version, and hold its weights while that ends."""
-    draft = scope.draft
-    record = _advance(scope, now) if is_needed else _Record()
-    if record.state == "ending":
+def update(
+    scope: ServiceScope, result: ComponentsResult, now: datetime, *, is_needed: bool
+) -> None:
+    """Record a service's sole version, and hold its traffic while that ends."""
+    draft, advance = scope.draft, _advance if scope.is_standard else _advance_previous
+    record = advance(scope, now) if is_needed else _Record()
+    if record.state == "ending" and scope.is_standard:
         canary_updates.hold_weights(scope)
+    elif record.state == "ending":
+        result.keep_stored(scope.service.object_name("predictor"), scope.reader)
     text = msgspec.json.encode(record).decode() if record.tags else ""
     if text or SOLE_VERSION_ANNOTATION in get_mapping(draft.fields, "annotations"):
         draft.fields = route_status.annotate(draft.fields, SOLE_VERSION_ANNOTATION, text)
@@ -104,6 +117,20 @@ def _advance(scope: ServiceScope, now: datetime) -> _Record:
         if stored.state == "ending" and _is_propagating(stored, scope, now):
             return stored
     return _start(tags, "pending", scope, now) if tags else _Record()
+
+
+def _advance_previous(scope: ServiceScope, now: datetime) -> _Record:
+    """Advance the record of `prev`. KServe and rollout plans move traffic without waiting."""
+    service, stored = scope.service, _read(scope.service.status)
+    if "workloads" not in scope.reader.settings.write or rollouts.read_plan(service.raw):
+        return _Record()
+    if service.spec.predictor.canaryTrafficPercent == 0:
+        return _PREVIOUS
+    if not scope.reader.snapshot.is_live or stored.tags != _PREVIOUS.tags:
+        return _Record()
+    if stored.state == "valid":
+        return _start(stored.tags, "ending", scope, now)
+    return stored if _is_propagating(stored, scope, now) else _Record()
 
 
 def _start(tags: tuple[str, ...], state: _State, scope: ServiceScope, now: datetime) -> _Record:

@@ -6,7 +6,7 @@ from typing import NamedTuple
 
 from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.gateway_features import ENVOY_GATEWAY
-from ingressctl.api.refs import Raw, Ref, annotations_of, ref_of
+from ingressctl.api.refs import Raw, Ref, annotations_of, ref_of, uid_of
 from ingressctl.core import naming, presence
 from ingressctl.core.kinds import GATEWAY, GATEWAY_CLASS, SERVICE
 from ingressctl.core.provider import get_traits
@@ -42,7 +42,12 @@ def find(gateway: Ref, reader: Reader) -> GatewayService | None:
     obj = reader.get(gateway)
     if obj is None or presence.is_complete(SERVICE, gateway.namespace, reader):
         return None
-    return _predict(obj, reader)
+    predicted = _predict(obj, reader)
+    if predicted is None or not uid_of(obj):
+        return predicted
+    # A stored Gateway has its Service already. The webhook lists none, but fetches one by name.
+    stored = reader.get(predicted.ref)
+    return GatewayService(predicted.ref, is_private(stored)) if stored else None
 
 
 def _predict(gateway: Raw, reader: Reader) -> GatewayService | None:

@@ -1,4 +1,4 @@
-"""Remember an InferenceService's private tags while their placeholder Services do not exist.
+"""Remember the private tags of an InferenceService or a Route while they have no placeholders.
 
 A user makes a tag private by labeling its placeholder, which a stop or the end of a canary deletes.
 The tag would otherwise return as a public one.

@@ -122,11 +122,13 @@ def is_placeholder_private(obj: Raw, name: str, reader: Reader) -> bool:
     """
     ref = ref_of(obj)
     placeholder = reader.get(Ref(*SERVICE.identity, ref.namespace, name))
-    # It is deleted with its tag, so the InferenceService remembers that it was private.
+    route_name = labels_of(obj).get(keys.ROUTE) if ref.group_kind == ingresses.KIND else ref.name
+    # It is deleted with its tag, so the InferenceService or else the Route records its label.
     parent = route_labels.find_owner(obj)
     if placeholder is None:
+        if parent is None and reader.settings.replaces_serving:
+            parent = Ref(*ROUTE.identity, ref.namespace, route_name or "")
         return parent is not None and name in private_tags.read(reader.get(parent) or {})
-    route_name = labels_of(obj).get(keys.ROUTE) if ref.group_kind == ingresses.KIND else ref.name
     labels = labels_of(placeholder)
     if labels.get(keys.ROUTE) != route_name:
         return False

@@ -5,8 +5,12 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 
 from ingressctl.api.knative import ingresses, keys
+from ingressctl.api.kserve import route_labels
 from ingressctl.api.refs import Raw, annotations_of, labels_of, ref_of
+from ingressctl.api.switches import Switch
 from ingressctl.core.routing.knative_hosts import CLUSTER_LOCAL
+from ingressctl.core.status import private_tags, route_status
+from ingressctl.core.status.stored_routes import OtherKinds
 from ingressctl.extensions.serving.resources import ENDPOINTS, SERVICE
 from ingressctl.sources.knative.common.private_rules import is_placeholder_private
 from ingressctl.sources.knative.common.reconciliation import Reconciliation
@@ -35,6 +39,21 @@ def declare(state: Reconciliation, tag_hosts: Mapping[str, Hosts], ingress: Raw 
         for ref in map(ref_of, state.reader.owned(state.owner))
         if ref.group_kind in (SERVICE.identity, ENDPOINTS.identity) and ref.name not in active
     )
+
+
+def record_private(state: Reconciliation) -> None:
+    """Record the private tags in the status, which is written before a placeholder is deleted."""
+    if route_labels.find_owner(state.obj) or not state.reader.is_enabled(Switch.HIDE_PRIVATE_TAGS):
+        return  # an InferenceService has the record itself, because a stop deletes its Routes
+    stored = state.reader.owned(state.owner, but=OtherKinds({SERVICE.identity}))
+    names = {*private_tags.read(state.obj), *(ref_of(service).name for service in stored)}
+    private = (
+        name
+        for name in names - {state.name}
+        if is_placeholder_private(state.obj, name, state.reader)
+    )
+    text = private_tags.serialize(dict.fromkeys(private, ""))
+    state.status = route_status.annotate(state.status, private_tags.ANNOTATION, text)
 
 
 def carry_over_visibility(

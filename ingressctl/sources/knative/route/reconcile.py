@@ -65,6 +65,7 @@ def reconcile(obj: Raw, *, reader: Reader, now: datetime) -> Outcome:
         _report_error(state, error)
     if all(child.ref.group_kind != KINGRESS.identity for child in state.children):
         exposure.withdraw_private_hosts(state)
+    placeholders.record_private(state)
     labeler.add_route(state)
     return state.finish()
 

@@ -5,6 +5,7 @@ import yaml
 
 from ingressctl.api.annotations.keys import WAIVE_INGRESS_PROTECTION
 from ingressctl.api.formats.merge_patch import apply_merge_patch
+from ingressctl.api.refs import Ref
 from ingressctl.reconcile.guard import baseline
 from tests import tiers
 from tests.access import builders
@@ -201,3 +202,68 @@ def test_a_private_tag_returns_as_a_private_one_beside_kserve():
         assert tag not in cluster.api.objects
         deploy(cluster, tagged)
         assert (is_open(cluster, "m"), is_open(cluster, tag.name)) == (True, False)
+
+
+@pytest.mark.parametrize(
+    ("key", "expected"),
+    [
+        ("kserve.example.com/visibility", True),
+        ("knative-team.io/visibility", True),
+        ("example.com/kserve-visibility", True),
+        ("observe.io/visibility", True),
+        ("serving.kserve.io/visibility", False),
+        ("networking.knative.io/visibility", False),
+        ("networking.kserv.io/visibility", False),
+        ("networking.kserve.io.visibility", False),
+        ("kserve/visibility", False),
+    ],
+)
+def test_only_a_visibility_label_in_an_upstream_domain_closes_a_host(key, expected):
+    with start(build_service(metadata={"labels": {key: "team"}})) as cluster:
+        assert is_open(cluster, "m") == expected
+
+
+def test_a_middleware_closes_a_host_unless_its_name_is_harmless():
+    key = "traefik.ingress.kubernetes.io/router.middlewares"
+    with start(build_service("Knative")) as cluster:
+        for name, expected in (("compress", True), ("edge", False)):
+            annotations = {key: f"team-a-{name}@kubernetescrd"}
+            deploy(cluster, build_service("Knative", {"annotations": annotations}))
+            assert is_open(cluster, "m") == expected
+
+
+@pytest.mark.parametrize("setup", ["alone", "beside"])
+@pytest.mark.parametrize("mode", MODES)
+def test_a_request_for_a_private_address_withholds_only_a_new_host(mode, setup):
+    internal = {"alb.ingress.kubernetes.io/scheme": "internal"}
+    waived = {**internal, WAIVE_INGRESS_PROTECTION: "true"}
+    with start(build_service(mode), setup=setup) as cluster:
+        deploy(cluster, build_service(mode, {"annotations": internal}))
+        deploy(cluster, build_service(mode, {"annotations": internal}, name="new"))
+        assert is_open(cluster, "m")
+        assert not is_open(cluster, "new")
+        assert not is_open(cluster, "new-predictor")
+        deploy(cluster, build_service(mode, {"annotations": waived}, name="new"))
+        assert is_open(cluster, "new")
+
+
+def test_the_private_tag_of_a_knative_service_returns_as_a_private_one():
+    def build(*tags):
+        traffic = [{"latestRevision": True, "percent": 0, "tag": tag} for tag in tags]
+        traffic.append({"latestRevision": True, "percent": 100})
+        spec = {"template": {"spec": {"containers": [{"image": "v1"}]}}, "traffic": traffic}
+        metadata = {"name": "k", "namespace": "team-a"}
+        kind = {"apiVersion": "serving.knative.dev/v1", "kind": "Service"}
+        return {**kind, "metadata": metadata, "spec": spec}
+
+    def label(labels):
+        stored = cluster.api.objects[Ref("", "Service", "team-a", "debug-k")]
+        deploy(cluster, apply_merge_patch(stored, {"metadata": {"labels": labels}}))
+
+    with start(build("debug")) as cluster:
+        label({KNATIVE_LABEL: "cluster-local"})
+        deploy(cluster, build(), build("debug"))
+        assert (is_open(cluster, "k"), is_open(cluster, "debug-k")) == (True, False)
+        label({KNATIVE_LABEL: None})
+        deploy(cluster, build(), build("debug"))
+        assert is_open(cluster, "debug-k")

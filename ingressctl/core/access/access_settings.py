@@ -8,9 +8,11 @@ keys of a controller's ConfigMap.
 from __future__ import annotations
 
 import re
+from collections.abc import Mapping
 from typing import Literal
 
-Effect = Literal["harmless", "doubtful", "protective"]
+Effect = Literal["harmless", "doubtful", "internal", "protective"]
+"""An `internal` setting asks for an address that only a private network can reach."""
 
 _ADDRESS_LIST = (
     r"(allow|white|deny|block|black)-?list(-source-range)?|ip_(allow|white)list"
@@ -24,6 +26,23 @@ _PROTECTIVE = (
 )
 _REFERENCES = r"plugins|policies|router\.(middlewares|tls\.options)|backend-config"
 """These name other objects, which may or may not refuse clients."""
+_HARMLESS_REFERENCE = (
+    r"(.+[-/])?(compress(ion)?|gzip|brotli|cors|retry|buffering|circuit-?breaker|(security-)?headers"
+    r"|hsts|(strip|add)-?prefix|replace-?path|rewrite|redirect-?(to-)?(https|scheme)|https-?redirect"
+    r"|rate-?limit(ing)?|request-size-limiting|correlation-id|prometheus|opentelemetry|zipkin)"
+    r"(-(middleware|plugin|policy))?(@\w+)?"
+)
+"""The names of objects that admit every client. Traefik puts the namespace in front of a name."""
+_COMBINED_NAME = r"\b(and|with|plus|only|chain|vpn|ip|private|internal|secured?|protect(ed)?)\b"
+"""Words by which a name that ends like a harmless one may stand for more than that."""
+_INTERNAL_VALUES = {
+    r"(.+[-.])?(scheme|(load-?balancer|lb|ip|address|network)-type|class)": (
+        r"(.+-)?(internal|intranet|private|inner)(-.+)?"
+    ),
+    r"(.+[-.])?(internal(-load-?balancer|-lb)?|private(-ip)?)": r"(?!false$).+",
+    r"router\.entrypoints": r"((internal|intranet|private|vpn)[\w-]*[, ]*)+",
+}
+"""The settings, by name and value, with which vendors ask for a private address."""
 _ACCESS_WORDS = (
     r"auth(?!or\b|ors\b)|(allow|white|deny|block|black)[-_]?list|restrict|cidr|source[-_]?range"
     r"|(?<![a-z])(acl|armor|iap|jwt|login|mtls|oidc|saml|sso|waf)|firewall|api[-_]?key"
@@ -79,10 +98,14 @@ _DENYING_DIRECTIVES = r"\b(deny|auth_\w+|ssl_verify_client|return\s+(40[13]|444)
 def classify(name: str, value: str) -> Effect:
     """Return what a setting may do to an anonymous client."""
     name, value = name.lower(), value.strip()
-    if not value or re.fullmatch(_ACCESSORIES, name) or _has_harmless_value(name, value):
+    if not value or re.fullmatch(_ACCESSORIES, name) or _has_value(_HARMLESS_VALUES, name, value):
         return "harmless"
     if "snippet" in name and not name.startswith("allow-"):
         return _classify_snippet(value)
+    if is_reference(name) and _has_only_harmless_references(value.lower()):
+        return "harmless"
+    if _has_value(_INTERNAL_VALUES, name, value.lower()):
+        return "internal"
     if re.fullmatch(_PROTECTIVE, name) or (is_reference(name) and suggests_protection(value)):
         return "protective"
     is_listed = re.fullmatch(_HARMLESS, name) and not suggests_protection(name)
@@ -99,8 +122,15 @@ def suggests_protection(name: str) -> bool:
     return bool(re.search(_ACCESS_WORDS, name.lower()))
 
 
-def _has_harmless_value(name: str, value: str) -> bool:
-    patterns = (pattern for names, pattern in _HARMLESS_VALUES.items() if re.fullmatch(names, name))
+def _has_only_harmless_references(value: str) -> bool:
+    if suggests_protection(value) or re.search(_COMBINED_NAME, value):
+        return False
+    names = filter(None, re.split(r"[,\s]+", value))
+    return all(re.fullmatch(_HARMLESS_REFERENCE, name) for name in names)
+
+
+def _has_value(table: Mapping[str, str], name: str, value: str) -> bool:
+    patterns = (pattern for names, pattern in table.items() if re.fullmatch(names, name))
     return any(re.fullmatch(pattern, value, re.DOTALL) for pattern in patterns)
 
 

@@ -105,6 +105,12 @@ def list_protective(annotations: Mapping[str, object]) -> list[str]:
     return sorted(key for key in keys if _classify(key, annotations) == "protective")
 
 
+def list_internal(annotations: Mapping[str, object]) -> list[str]:
+    """Return the keys that ask for a private address. `list_doubtful` includes them."""
+    keys = filter(is_controller_key, map(str, annotations))
+    return sorted(key for key in keys if _classify(key, annotations) == "internal")
+
+
 def list_doubtful(annotations: Mapping[str, object], controller: str | None = None) -> list[str]:
     """Return the other keys that are not known to be harmless.
 

@@ -28,6 +28,7 @@ from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source import visibility_mistakes
 from ingressctl.core.source.visibility_mistakes import LabeledObject
+from ingressctl.core.status import stored_routes
 from ingressctl.finding_codes import codes
 
 OPENSHIFT_AI_NAMESPACES = ("redhat-ods-applications", "opendatahub")
@@ -82,6 +83,16 @@ def find_ignored_authentication(obj: Raw, reader: Reader) -> Finding | None:
     if access.API_KEYS in annotations or access.JWT in annotations:  # these replace any other
         return None
     return _find_ignored_openshift_auth(obj, reader) or _find_ignored_ingress_auth(obj, reader)
+
+
+def is_waived(obj: Raw) -> bool:
+    """Return whether the owner accepts a gateway that ignores the object's Ingress annotations."""
+    return get_text(obj, "metadata", "annotations", keys.WAIVE_INGRESS_PROTECTION).lower() == "true"
+
+
+def get_mode(obj: Raw, reader: Reader) -> str:
+    """Return the deployment mode that decides who writes the object's public routes."""
+    return "Knative" if is_in_knative_mode(obj, reader) else "Standard"
 
 
 def is_in_knative_mode(obj: Raw, reader: Reader) -> bool:
@@ -143,17 +154,21 @@ def _find_ignored_openshift_auth(obj: Raw, reader: Reader) -> Finding | None:
 
 
 def _find_ignored_ingress_auth(obj: Raw, reader: Reader) -> Finding | None:
-    """Knative's hosts have no Ingress. In Standard mode, the answer depends on the gateway."""
+    """Knative's hosts have no Ingress. In Standard mode, the answer depends on the gateway.
+
+    A request for a private address closes no host that already serves.
+    """
     annotations = get_mapping(obj, "metadata", "annotations")
     protective = controller_annotations.list_protective(annotations)
-    if not protective or get_text(annotations, keys.WAIVE_INGRESS_PROTECTION).lower() == "true":
+    internal = controller_annotations.list_internal(annotations)
+    if not (protective or internal) or is_waived(obj) or not is_in_knative_mode(obj, reader):
         return None
-    if not is_in_knative_mode(obj, reader):
+    if not protective and stored_routes.is_published(reader.get(ref_of(obj)) or obj, reader):
         return None
     return Finding.of(
         codes.UNPROTECTED_ROUTE_WITHHELD,
         ref_of(obj),
         gateway="Knative's gateway",
-        annotations=", ".join(protective),
+        annotations=", ".join(protective or internal),
         waiver=keys.WAIVE_INGRESS_PROTECTION,
     )

@@ -39,7 +39,8 @@ PUBLIC_VALUES = frozenset(
 _OWN_LABELS = "metadata.labels"
 _EXPOSED_LABEL = (_OWN_LABELS, KSERVE_VISIBILITY, EXPOSED)
 _NETWORKING_PREFIXES = ("networking.kserve.io/", "networking.knative.dev/")
-_UPSTREAM_NAME = re.compile("kserve|knative", re.IGNORECASE)
+_UPSTREAM_DOMAIN = re.compile(r"(.+\.)?(kserve|knative)(\.[a-z]{2,3})?")
+_MIN_DOMAIN_SIMILARITY = 0.9
 
 
 class LabeledObject(Value, frozen=True):
@@ -125,8 +126,20 @@ def _report_ignored(subject: LabeledObject, field: str, key: str, value: str) ->
 
 def _is_visibility_setting(key: str, value: str) -> bool:
     """Other tools have a label `visibility` too, so its prefix or its value must be KServe's."""
-    is_upstream_key = has_visibility_name(key) and bool(_UPSTREAM_NAME.search(key))
+    is_upstream_key = has_visibility_name(key) and _has_upstream_domain(key.lower())
     return is_upstream_key or _is_similar(value, CLUSTER_LOCAL)
+
+
+def _has_upstream_domain(key: str) -> bool:
+    """Return whether a key is under KServe's or Knative's domain, or a misspelling of either.
+
+    A team's own domain may contain their names, as ``kserve.example.com`` does.
+    """
+    domain = key.partition("/")[0] if "/" in key else re.sub(r"[._-]?[^._-]*$", "", key)
+    return bool(_UPSTREAM_DOMAIN.fullmatch(domain)) or any(
+        _measure_similarity(f"{domain}/", prefix) >= _MIN_DOMAIN_SIMILARITY
+        for prefix in _NETWORKING_PREFIXES
+    )
 
 
 def has_visibility_name(key: str) -> bool:

@@ -5,14 +5,18 @@ from __future__ import annotations
 from collections.abc import Callable, Container, Iterable, Iterator, Mapping
 from typing import Any
 
+from ingressctl.api.knative import keys
+from ingressctl.api.kserve.inferenceservices import CLUSTER_LOCAL
 from ingressctl.api.records import replace
-from ingressctl.api.refs import Kind, Owner, Raw, Ref, kind_of, owner_of
+from ingressctl.api.refs import Kind, Owner, Raw, Ref, kind_of, labels_of, owner_of, ref_of
 from ingressctl.core import route_format
 from ingressctl.core.extensions import get_format
 from ingressctl.core.kinds import (
     HTTP_PROXY,
     HTTP_ROUTE,
     INGRESS,
+    KNATIVE_INGRESS,
+    KNATIVE_SERVICE,
     OPENSHIFT_ROUTE,
     SERVICE,
     VIRTUAL_SERVICE,
@@ -60,6 +64,34 @@ def has_host(owner: Owner, name: str, reader: Reader) -> bool:
         name.lower() in map(str.lower, get_format(obj, reader.providers).search_hosts(obj))
         for obj in list_objects(owner, reader)
     )
+
+
+def list_exposed(obj: Raw, reader: Reader) -> list[Raw]:
+    """Return the object's public route objects, of any provider."""
+    kinds = _ROUTE_KINDS.union(*(provider.kinds for provider in reader.providers.values()))
+    return [
+        route
+        for route in reader.owned(owner_of(obj), but=OtherKinds(kinds - {SERVICE}))
+        if get_format(route, reader.providers).is_exposed(route, reader.settings.cluster_domain)
+    ]
+
+
+def is_exposed(obj: Raw, reader: Reader) -> bool:
+    """Return whether one of the object's route objects or recorded xDS routes has a public host."""
+    is_proxied = any(route.is_exposed for route in route_record.read(obj) or ())
+    return is_proxied or bool(list_exposed(obj, reader))
+
+
+def is_published(obj: Raw, reader: Reader) -> bool:
+    """Like `is_exposed`, but also for the hosts of the object's Knative Services."""
+    for service in reader.owned(owner_of(obj), but=OtherKinds({KNATIVE_SERVICE})):
+        is_labeled = labels_of(service).get(keys.VISIBILITY) == CLUSTER_LOCAL
+        if "workloads" in reader.settings.write and not is_labeled:
+            return True  # the routes may be those of another networking layer
+        ingress = reader.get(Ref(*KNATIVE_INGRESS, *ref_of(service)[2:]))
+        if ingress and is_exposed(ingress, reader):
+            return True
+    return is_exposed(obj, reader)
 
 
 def get_weight(owner: Owner, service: str, reader: Reader) -> int | None:

@@ -14,6 +14,7 @@ from ingressctl.api.refs import Raw, Ref, annotations_of, kind_of, labels_of, re
 from ingressctl.core.kinds import HTTP_ROUTE
 from ingressctl.core.model import GatewayRef
 from ingressctl.core.snapshot import Reader
+from ingressctl.core.status import stored_routes
 from ingressctl.providers.gateway_api import emit
 from ingressctl.providers.gateway_api.envoy_gateway import policies
 from ingressctl.reconcile.served import ingress_protections
@@ -29,7 +30,7 @@ def restrict(served: Served, reader: Reader) -> Served:
         return served
     if kind_of(served.obj) not in KSERVE or served.is_protected or not served.is_exposed:
         return served
-    exposed = ingress_protections.list_exposed(served.obj, reader)
+    exposed = stored_routes.list_exposed(served.obj, reader)
     is_open_already = any(kind_of(route) != HTTP_ROUTE for route in exposed)
     if is_open_already or not ingress_protections.can_withhold(served.obj, reader):
         return served

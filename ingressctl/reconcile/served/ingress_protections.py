@@ -2,7 +2,8 @@
 
 The service keeps its Ingress and that Ingress's class until it has keys, or its owner waives the
 annotations. A route that already serves it without them is closed. An annotation that is merely not
-known to be harmless holds back a move, but closes nothing. `privacy_signs` covers Knative mode.
+known to be harmless holds back a move, but closes nothing. One that asks for a private address also
+withholds the first route. `privacy_signs` covers Knative mode.
 """
 
 from __future__ import annotations
@@ -28,12 +29,12 @@ from ingressctl.api.refs import (
 from ingressctl.api.switches import Switch
 from ingressctl.core import findings
 from ingressctl.core.access import controller_annotations
-from ingressctl.core.extensions import get_format
 from ingressctl.core.kinds import HTTP_ROUTE, INGRESS
 from ingressctl.core.model import GatewayRef, Route
 from ingressctl.core.passes import tenancy
 from ingressctl.core.results.outcome import Event, Finding
 from ingressctl.core.snapshot import Reader
+from ingressctl.core.source import privacy_signs
 from ingressctl.core.status import route_record, stored_routes
 from ingressctl.finding_codes import codes
 from ingressctl.providers.gateway_api import implementations
@@ -62,7 +63,7 @@ def _close_kept(served: Served, reader: Reader) -> Served:
     protective = [key for key in keys_found if key not in _list_waived(obj, keys_found, reader)]
     if not (protective and _can_close(obj, reader)):
         return served
-    exposed = list_exposed(obj, reader)
+    exposed = stored_routes.list_exposed(obj, reader)
     is_public = exposed or any(route.is_exposed for route in served.proxied)
     if not is_public or any(_may_read(route, protective, reader) for route in exposed):
         return served
@@ -81,15 +82,15 @@ def _can_close(obj: Raw, reader: Reader) -> bool:
 
 
 def _enforce(served: Served, ingress: Raw | None, reader: Reader) -> Served:
-    protective, doubtful = _list_ignored(served, ingress, reader)
+    protective, doubtful, has_internal = _list_ignored(served, ingress, reader)
     if not (protective or doubtful):
         return served
     names = [*protective, *(f"{key} (which may restrict access)" for key in doubtful)]
-    exposed = list_exposed(served.obj, reader)
+    exposed = stored_routes.list_exposed(served.obj, reader)
     enforcing = [
         route for route in exposed if _may_enforce(route, [*protective, *doubtful], served, reader)
     ]
-    must_withhold = enforcing == exposed if exposed else bool(protective)
+    must_withhold = enforcing == exposed if exposed else bool(protective) or has_internal
     if not (must_withhold and can_withhold(served.obj, reader)):
         if protective and _can_close(served.obj, reader):
             return _close(served, names)
@@ -136,8 +137,11 @@ def _load_shared(reader: Reader) -> Mapping[str, str]:
 
 def _list_ignored(
     served: Served, ingress: Raw | None, reader: Reader
-) -> tuple[list[str], list[str]]:
-    """Return the protective and the doubtful annotations that the desired gateway ignores."""
+) -> tuple[list[str], list[str], bool]:
+    """Return the protective and the doubtful annotations that the desired gateway ignores.
+
+    The last value is whether it certainly ignores a request for a private address.
+    """
     # The Ingress may have more: from an admission policy, or from before the same edit.
     annotations = {**annotations_of(ingress or {}), **collect_annotations(served.obj, reader)}
     controller = read.find_controller(ingress, reader) if ingress else None
@@ -150,12 +154,14 @@ def _list_ignored(
         if key not in waived
     }
     certain = [key for key in verdicts if key in protective and verdicts[key] is False]
-    return certain, [key for key in verdicts if not verdicts[key] and key not in certain]
+    others = [key for key in verdicts if not verdicts[key] and key not in certain]
+    internal = controller_annotations.list_internal(annotations)
+    return certain, others, any(verdicts.get(key) is False for key in internal)
 
 
 def _list_waived(obj: Raw, candidates: list[str], reader: Reader) -> Collection[str]:
     """A tenant cannot waive an annotation that it may not override."""
-    if annotations_of(obj).get(keys.WAIVE_INGRESS_PROTECTION, "").lower() != "true":
+    if not privacy_signs.is_waived(obj):
         return ()
     return filter_by_tenant(obj, dict.fromkeys(candidates, ""), reader)
 
@@ -213,15 +219,6 @@ def can_withhold(obj: Raw, reader: Reader) -> bool:
     """Return whether ingressctl decides on the routes, and the built-in gateway has none yet."""
     is_proxied = any(route.is_exposed for route in route_record.read(obj) or ())
     return _is_published_here(obj, reader) and not is_proxied
-
-
-def list_exposed(obj: Raw, reader: Reader) -> list[Raw]:
-    """Return the owner's stored public route objects, of any provider."""
-    domain = reader.settings.cluster_domain
-    stored = stored_routes.list_objects(owner_of(obj), reader)
-    return [
-        route for route in stored if get_format(route, reader.providers).is_exposed(route, domain)
-    ]
 
 
 def _is_published_here(obj: Raw, reader: Reader) -> bool:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 
 from ingressctl.api import calls
 from ingressctl.api.calls import Call
@@ -49,7 +49,13 @@ def list_calling_graphs(service: InferenceService, reader: Reader) -> Iterator[R
     """Yield the manifests of the graphs that reach a service, also through other graphs."""
     names = [service.name, f"{service.name}{ALIAS_SUFFIX}"]
     names += (service.object_name(component) for component, _ in service.components)
-    pending = [service.ref, *(Ref(*SERVICE, service.namespace, name) for name in names)]
+    targets = (service.ref, *(Ref(*SERVICE, service.namespace, name) for name in names))
+    return list_graphs(targets, reader)
+
+
+def list_graphs(targets: Iterable[Ref], reader: Reader) -> Iterator[Raw]:
+    """Yield the manifests of the graphs that call any of the targets, also through other graphs."""
+    pending = list(targets)
     for target in pending:
         for call in reader.list_calls_to(target):
             if call.kind == "graph" and call.ref not in pending:

@@ -8,6 +8,7 @@ from functools import cache
 from importlib import metadata
 from types import MappingProxyType
 
+from ingressctl.api.kserve.configmaps import IngressConfig
 from ingressctl.core.provider import Capability, Provider, Traits, get_traits
 from ingressctl.core.snapshot import Reader
 
@@ -63,3 +64,20 @@ def format_suggestion(names: tuple[str, ...]) -> str:
         return "do without the feature, since no installed provider has all that these routes need"
     listed = f"{', '.join(names[:-1])} or {names[-1]}" if names[1:] else names[0]
     return f"use the {listed} provider; select it with --provider"
+
+
+def select_provider(mode: str, ingress: IngressConfig, reader: Reader) -> str:
+    """Return the provider for a mode, or "" if the mode is unknown.
+
+    --provider takes precedence, then ingress.provider, then KServe's own rule.
+    """
+    if mode not in ("Knative", "ModelMesh", "Standard"):
+        return ""
+    if reader.pinned_provider and mode == "Standard":
+        return reader.pinned_provider
+    chosen = reader.settings.provider or ingress.provider.get(mode, "")
+    if chosen:
+        return chosen
+    if mode != "Standard":
+        return "istio"
+    return "gateway_api" if ingress.enableGatewayApi else "ingress"

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import bisect
 from collections.abc import Callable, Container, Iterable, Iterator, Mapping, Sequence
+from datetime import datetime
 from functools import lru_cache
 from typing import TYPE_CHECKING, Any, NamedTuple, TypeVar
 
@@ -57,6 +58,9 @@ class Claimant(NamedTuple):
     of: Callable[[Raw, Reader], tuple[Claim, ...]]
 
 
+KindScope = tuple[str, str, str | None]
+"""(group, kind, namespace). A namespace of None means all namespaces."""
+
 T = TypeVar("T")
 
 
@@ -79,6 +83,7 @@ class Snapshot:
         "get_proxied",
         "incomplete",
         "is_live",
+        "managed_since",
         "memo",
         "previous",
         "probes",
@@ -100,8 +105,10 @@ class Snapshot:
         """The controller's probe results, or None if nothing is probed."""
         self.alias_probes: AliasProbeLog | None = None
         """The results of the controller's requests to aliases, or None if it sends none."""
-        self.incomplete: frozenset[tuple[str, str, str | None]] = frozenset()
+        self.incomplete: frozenset[KindScope] = frozenset()
         """The group, kind and namespace (None: all) of each list that the controller lacks."""
+        self.managed_since: datetime | None = None
+        """A time since which the controller's installation is known to have had its scope."""
         self.autoscaler: AutoscalerView | None = None
         """The controller's running autoscaler, if it has one."""
         self.digests: DigestLog | None = None
@@ -382,6 +389,13 @@ class Reader:
         value, lookups = self._derivations[key]
         self.lookups.update(lookups)
         return value
+
+    def traced(self, read: Callable[[Reader], T]) -> tuple[T, Reader]:
+        """Return the result of `read`, and a reader that has only the lookups that it performed."""
+        inner = self._fork()
+        value = read(inner)
+        self.lookups.update(inner.lookups)
+        return value, inner
 
     def derived_from(self, obj: Raw, key: Any, make: Callable[[Reader], T]) -> T:
         """Like `derived`, for a value of one object. A controller's cache does not keep it."""

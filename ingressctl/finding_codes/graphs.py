@@ -197,7 +197,8 @@ GRAPH_NOT_PUBLISHED = define(
     "anyone may call its steps through it, use networking.kserve.io/visibility=exposed",
 )
 """Cause: A router calls its steps inside the cluster, so a public graph would let anyone call a
-service that is private or needs credentials. That includes the steps of the graphs that it calls.
+service that is private or needs credentials. That includes the steps of the graphs that it calls,
+a service that leaves out one of the graph's gateways, and one that the controller cannot read.
 A Standard-mode graph that KServe ran before ingressctl had no public host, and gets none either.
 
 Example: `pipeline` has no visibility label, and calls a private service.

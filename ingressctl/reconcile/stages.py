@@ -31,7 +31,7 @@ from ingressctl.core.values import Value
 from ingressctl.reconcile import adoption
 from ingressctl.reconcile.diff import external_weights, staging
 from ingressctl.reconcile.provider_passes import ProviderPass
-from ingressctl.reconcile.served import decision, exposure, policy_attachment
+from ingressctl.reconcile.served import decision, exposure, policy_attachment, unknown_inputs
 from ingressctl.reconcile.served.state import Served
 from ingressctl.sources import registry as source_registry
 
@@ -81,7 +81,12 @@ def build(obj: Raw, reconcile: Reconcile, reader: Reader, now: datetime) -> Buil
 
 def restrict(built: Built, reader: Reader, now: datetime) -> Restricted:
     """Add the retained routes, and apply `decision.RESTRICTIONS` to all routes."""
-    return Restricted(built, decision.decide(built.obj, built.outcome, reader, built.policy, now))
+    served = decision.decide(built.obj, built.outcome, reader, built.policy, now)
+    if held := unknown_inputs.hold(served, built.outcome, built.policy, reader):
+        policy = built.policy.for_fallback() if held.is_fallback else built.policy
+        built = Built(built.obj, held, policy)
+        served = decision.decide(built.obj, held, reader, policy, now)
+    return Restricted(built, served)
 
 
 def translate(restricted: Restricted, reader: Reader, now: datetime) -> Translated:

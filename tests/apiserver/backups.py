@@ -23,6 +23,14 @@ def rank(obj):
     return (_FIRST.index(name) if name in _FIRST else len(_FIRST), name)
 
 
+def strip(obj, *, labels=LABELS, status=False):
+    """Return the body with which Velero creates a saved object."""
+    meta = obj["metadata"]
+    kept = {key: meta[key] for key in meta.keys() & {"name", "namespace", "annotations"}}
+    body = {key: value for key, value in obj.items() if status or key != "status"}
+    return {**body, "metadata": {**kept, "labels": {**meta.get("labels", {}), **labels}}}
+
+
 def stop_clock(monkeypatch):
     """Keep the controller's quiet period from passing until the returned function is called."""
     monkeypatch.setattr(restore_gate, "time", SimpleNamespace(monotonic=lambda: 0.0))
@@ -59,11 +67,7 @@ class Backup:
         for obj in self.objects if objects is None else objects:
             if self._server.objects.find(key_of(obj)):
                 continue
-            meta = obj["metadata"]
-            kept = {key: meta[key] for key in meta.keys() & {"name", "namespace", "annotations"}}
-            body = {key: value for key, value in obj.items() if status or key != "status"}
-            body["metadata"] = {**kept, "labels": {**meta.get("labels", {}), **labels}}
-            self._server.put(body, manager="velero-server")
+            self._server.put(strip(obj, labels=labels, status=status), manager="velero-server")
             if managers:
                 self._server.objects.set_managers(key_of(obj), self._managers[key_of(obj)])
             await asyncio.sleep(0)

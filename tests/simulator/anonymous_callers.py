@@ -13,6 +13,7 @@ from tests.simulator.manifests import (
     KNATIVE_LABEL,
     KSERVE_LABEL,
     NAMES,
+    PREDICT,
     PREREQUISITES,
     SERVICE,
     Desired,
@@ -65,6 +66,17 @@ def format_host(name):
 def is_open(cluster, name):
     host = name if "." in name else format_host(name)
     return any(answer.status == 200 for answer in cluster.network.send_anonymous(host))
+
+
+def call(host):
+    return {"serviceUrl": f"http://{host}{PREDICT}"}
+
+
+def fail_if_ever_open(cluster, name):
+    def check():
+        assert not is_open(cluster, name)
+
+    cluster.on_change = lambda: cluster.loop.call_soon(check)
 
 
 def answers_at(cluster, url):

@@ -62,6 +62,8 @@ class Cluster:
         self.on_event = lambda *_: None
         self.crashing = set()
         """The objects whose reconciler raises an exception."""
+        self.denied = set()
+        """The kinds that the controller may not list, each with a tenant's namespace or ""."""
         self.reconciled = {}
         """The resourceVersion from which each object's last finished reconcile started."""
         self.reconciles = 0
@@ -133,6 +135,17 @@ class Cluster:
         if self.process:
             self.process.kill()
         self.process = None
+
+    def deny_list(self, kind, namespace=""):
+        """Deny a list everywhere, which leaves the cache stale, or evict a tenant's objects."""
+        self.denied.add((kind, namespace))
+        if self.process:
+            self.loop.call_soon(self.process.end_watch, kind, namespace)
+
+    def allow_lists(self):
+        denied, self.denied = sorted(self.denied), set()
+        for kind, namespace in denied if self.process else ():
+            self.loop.call_soon(self.process.list_again, kind, namespace)
 
     def run(self, seconds):
         """Let time pass. Raises the first exception of a callback, a task or a reconciler."""

@@ -5,6 +5,7 @@ import contextlib
 from collections import defaultdict, deque
 from datetime import datetime, timedelta
 from functools import partial
+from typing import NamedTuple
 from unittest import mock
 
 import orjson
@@ -20,10 +21,12 @@ from ingressctl.cluster.controller import (
 )
 from ingressctl.cluster.controller.reconcile_loop import Controller
 from ingressctl.cluster.telemetry.metrics import Metrics
+from ingressctl.core.kinds import Resource
 from ingressctl.core.results.scaling import Decision, ScalingState
 from ingressctl.core.store.serialization import ObjectScanner
 from ingressctl.extensions.serving.resources import POD_AUTOSCALER
-from ingressctl.reconcile import pipeline
+from ingressctl.reconcile import pipeline, registry
+from ingressctl.reconcile.resources import rbac
 from tests.simulator.api import START, Client
 
 STABLE_WINDOW_SECONDS = 60
@@ -105,6 +108,19 @@ class _Recorder:
         return lambda *_, **__: None
 
 
+class _Informer(NamedTuple):
+    resource: Resource
+    namespace: str
+    served_versions: frozenset[str] = frozenset()
+    synced_version: int = 0
+
+
+_ROLES = rbac.list_roles(registry.load_providers().values())
+_FEATURES = {feature for role in _ROLES for part in (role, *role.rules) for feature in part.when}
+WATCHED = {resource.identity: resource for resource, _ in rbac.list_watched(_ROLES, _FEATURES)}
+"""Every kind that the controller reads with any of its features."""
+
+
 class Process(Controller):
     """A controller that runs from its creation until `kill`, as the only replica."""
 
@@ -134,8 +150,11 @@ class Process(Controller):
         self._in_transit, self._synced = defaultdict(deque), defaultdict(int)
         self.cache._get_synced_version = lambda ref: self._synced[ref.group_kind]  # no informers
         self._reporter.report_internal_error = self._handle_bug
-        for obj in cluster.api.objects.values():
-            self.cache.put(_scan(obj))
+        for ref, obj in cluster.api.objects.items():
+            if not self._is_denied(ref):
+                self.cache.put(_scan(obj))
+        for kind, namespace in cluster.denied:
+            self.end_watch(kind, namespace)
         cluster.api.watchers.append(self._watch)
         self.task = cluster.loop.create_task(self.run())
 
@@ -153,8 +172,31 @@ class Process(Controller):
             self._envoy.disconnect()
         self.task.cancel()
 
+    def end_watch(self, kind, namespace):
+        """Act as an informer whose list is denied."""
+        informer = _Informer(WATCHED[kind], namespace)
+        self.cache.state(informer, "live", "")
+        self.cache.state(informer, "isolated" if namespace else "forbidden", "")
+        for ref in self.cache.known(informer.resource, namespace) if namespace else ():
+            self.cache.remove(ref, "")
+
+    def list_again(self, kind, namespace):
+        """Act as an informer whose list succeeds again."""
+        informer, api = _Informer(WATCHED[kind], namespace), self._cluster.api
+        for obj in api.list_kind(kind):
+            self.cache.put(_scan(obj))
+        for ref in self.cache.known(informer.resource, namespace):
+            if ref not in api.objects:
+                self.cache.remove(ref, "")
+        self.cache.state(informer, "live", "")
+
+    def _is_denied(self, ref):
+        return any((ref.group_kind, home) in self._cluster.denied for home in ("", ref.namespace))
+
     def _watch(self, ref, obj, is_deleted):
         """Each kind has its own watch, so events keep their order only within a kind."""
+        if self._is_denied(ref):
+            return
         events = self._in_transit[ref.group_kind]
         events.append((ref, obj, is_deleted))
         self._cluster.loop.call_later(self._cluster.timing.draw_watch(), self._deliver, events)

@@ -35,6 +35,9 @@ class Exposure:
         cluster, now = self._cluster, self._cluster.loop.time()
         if cluster.gateway.is_away or not cluster.process:
             self._unable_at = now
+        if cluster.denied:  # an edit may go unseen, but what was closed before must stay so
+            self._unable_at = now
+            return
         while len(self._recent) > 1:
             since = max(self._recent[1].time, self._unable_at)
             if not cluster.is_quiet and now - since < PROPAGATION_SECONDS:

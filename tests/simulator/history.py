@@ -98,11 +98,14 @@ class History:
         cluster = Cluster(installation, self.seed)
         cluster.api.skew = Random(self.seed).choice((0, 0, 300, -300, 3, -3))
         with cluster:
-            run = Run(cluster, self.first)
+            run = self.start(cluster)
             for step in self.steps:
                 run.take(step)
             run.finish()
         return cluster
+
+    def start(self, cluster):
+        return Run(cluster, self.first)
 
     def find_violation(self):
         try:

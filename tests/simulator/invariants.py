@@ -16,7 +16,7 @@ from tests.simulator.installations import PUBLIC_GATEWAY, STAFF_GATEWAY
 from tests.simulator.manifests import MIN_REPLICAS, PLAN_WEIGHTS, Call
 from tests.simulator.network import CLOSED_PORT
 
-BLOCKING_FAULTS = frozenset({"denied-writes", "lost-config"})
+BLOCKING_FAULTS = frozenset({"denied-writes", "lost-config", "denied-list"})
 """The faults during which manifests are not applied, as with `Desired.obstacle`."""
 _ROUNDING = 1e-6
 

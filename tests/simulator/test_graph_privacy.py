@@ -19,7 +19,9 @@ from tests.simulator.anonymous_callers import (
     answers_at,
     build_graph,
     build_service,
+    call,
     deploy,
+    fail_if_ever_open,
     format_host,
     is_open,
     read_reason,
@@ -27,22 +29,11 @@ from tests.simulator.anonymous_callers import (
     start,
 )
 from tests.simulator.installations import ROUTER_IMAGE
-from tests.simulator.manifests import KNATIVE_LABEL, MAPPING, PREDICT, SIGNS
+from tests.simulator.manifests import KNATIVE_LABEL, MAPPING, SIGNS
 
 EVERYWHERE = pytest.mark.parametrize(
     ("mode", "setup"), [(mode, setup) for mode in MODES for setup in ("alone", "beside")]
 )
-
-
-def call(host):
-    return {"serviceUrl": f"http://{host}{PREDICT}"}
-
-
-def fail_if_ever_open(cluster, name):
-    def check():
-        assert not is_open(cluster, name)
-
-    cluster.on_change = lambda: cluster.loop.call_soon(check)
 
 
 @EVERYWHERE

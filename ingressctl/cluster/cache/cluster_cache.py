@@ -78,6 +78,8 @@ class ClusterCache:
         """Kinds and namespaces for which the store may have missing or stale objects."""
         self.isolated: frozenset[KindScope] = frozenset()
         """The part of `incomplete` that concerns only a tenant, whose objects are not cached."""
+        self.removed: frozenset[KindScope] = frozenset()
+        """The part of `incomplete` whose CRD was removed, so that no such object can exist."""
         self._served: set[Kind] = set()
         self._not_served: set[Kind] = set()
         """Kinds that were found not to be served. They stay absent during an API outage."""
@@ -300,13 +302,17 @@ class ClusterCache:
             self.enqueue_all()
 
     def _update_incomplete(self) -> None:
-        self.incomplete = frozenset(
+        self.store.incomplete = frozenset(
             (*kind, namespace or None)
             for (kind, namespace), state in self._states.items()
-            if state in ("forbidden", "failing", "starting", "isolated")
-            or (state == "absent" and kind in self._served)
+            if state not in ("live", "absent")
         )
-        self.store.incomplete = self.incomplete
+        self.removed = frozenset(
+            (*kind, namespace or None)
+            for (kind, namespace), state in self._states.items()
+            if state == "absent" and kind in self._served
+        )
+        self.incomplete = self.store.incomplete | self.removed
         self.isolated = frozenset(
             (*kind, namespace)
             for (kind, namespace), state in self._states.items()

@@ -7,14 +7,16 @@ as the configuration, in the order in which the two were written.
 from __future__ import annotations
 
 import logging
+from datetime import datetime
 
 import msgspec
 
 from ingressctl.api.refs import Ref
 from ingressctl.cluster.cache.cluster_cache import ClusterCache
 from ingressctl.cluster.client.rest import APPLY_PATCH, RestClient
+from ingressctl.core.drift import managed_fields
 from ingressctl.reconcile.guard.baseline import Baseline
-from ingressctl.reconcile.resources import rbac
+from ingressctl.reconcile.resources import cache_filter, rbac
 
 LOG = logging.getLogger("ingressctl.guard")
 
@@ -37,6 +39,17 @@ class BaselineStore:
             keys = {"object": str(self.ref), "key": self._key, "error": str(error)}
             LOG.warning("ignoring an invalid routing baseline", extra={"keys": keys})
             return None
+
+    def find_unchanged_since(self, scope: str) -> datetime | None:
+        """Return since when earlier processes have run with this one's scope and configuration."""
+        store, settings, baseline = self._cache.store, self._cache.settings, self.load()
+        inputs = baseline and baseline.inputs
+        if not inputs or (inputs.scope, inputs.compat) != (scope, settings.compat.text):
+            return None
+        saved = managed_fields.get_last_write_time(store.get(self.ref) or {})
+        # An uninstall leaves the baseline behind, but KServe's routing is turned on and off again.
+        config = store.get(cache_filter.get_config_map_ref(settings)) or {}
+        return saved and max(saved, managed_fields.get_last_foreign_time(config) or saved)
 
     async def save(self, baseline: Baseline) -> None:
         """Write this installation's key. Raises ApiStatusError or TransportError."""

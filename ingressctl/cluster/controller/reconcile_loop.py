@@ -161,7 +161,8 @@ class Controller:
         )
         """The kinds whose routes follow from the installation's ConfigMap."""
         self._may_write = may_write
-        self._guard = self._create_guard(client, recorder)
+        self._baselines = BaselineStore(client, self.cache, options.guard.installation)
+        self._guard = self._create_guard(recorder)
         self._secrets = SecretLoader(client, self.cache)
         if isinstance(route_sink, SecretUser):
             route_sink.report_secrets(self._secrets.record_gateway)
@@ -188,12 +189,12 @@ class Controller:
             conflicts=ConflictTracker(),
         )
 
-    def _create_guard(self, client: RestClient, recorder: EventRecorder) -> MassChangeGuard:
+    def _create_guard(self, recorder: EventRecorder) -> MassChangeGuard:
         options = self._options.guard
         return MassChangeGuard(
             options,
             self.cache,
-            BaselineStore(client, self.cache, options.installation),
+            self._baselines,
             GuardReporter(recorder, self.metrics),
             providers=self._providers,
             sources=self._configured_kinds,
@@ -232,6 +233,8 @@ class Controller:
             self.metrics.register_controller(kind.lower(), self._options.workers)
         await self.cache.start()
         self._started = self._now()
+        since = self._baselines.find_unchanged_since(self._options.guard.scope)
+        self.cache.store.managed_since = min(since or self._started, self._started)
         self._publisher.expect(ref for ref in self.queue.waiting if self._serves_routes(ref))
         try:
             async with asyncio.TaskGroup() as group:
@@ -500,11 +503,7 @@ class Controller:
             draining=self._publisher.find_draining(result),
             probed=self._prober.get_result(result.ref),
             started=self._started,
-            removed=frozenset(
-                scope
-                for scope in self.cache.incomplete
-                if self.cache.states[scope[:2], scope[2] or ""] == "absent"
-            ),
+            removed=self.cache.removed,
         )
 
     def _finish_reconcile(

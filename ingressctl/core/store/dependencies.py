@@ -15,6 +15,7 @@ from typing import Any
 
 from ingressctl.api.refs import Raw, Ref, labels_of
 from ingressctl.core.kinds import CONFIG_MAP
+from ingressctl.core.snapshot import KindScope as KindScope  # noqa: PLC0414 - re-export
 from ingressctl.core.snapshot import Lookup
 from ingressctl.core.store.serialization import SerializedObject, is_status_update
 from ingressctl.core.values import Value
@@ -24,8 +25,6 @@ Dependent = Hashable
 
 Key = tuple[Any, ...]
 Labels = tuple[tuple[str, str], ...]
-KindScope = tuple[str, str, str | None]
-"""(group, kind, namespace). A namespace of None means all namespaces."""
 
 Selectors = dict[Labels, set[Labels]]
 """Label selectors by their first label, so that a change is compared with few of them."""

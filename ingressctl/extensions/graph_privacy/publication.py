@@ -3,6 +3,7 @@
 It may if everything that it reaches is public, or if its owner says so, with the label `exposed` or
 with credentials for the graph itself. A host that was already served when ingressctl first saw the
 graph may be intended, so it waits for that decision. Any further restriction closes it at once.
+A step that the controller cannot judge opens no host, and closes none unless the step is new.
 """
 
 from __future__ import annotations
@@ -13,17 +14,23 @@ from ingressctl.api.formats import urls
 from ingressctl.api.formats.mappings import get_mapping, get_text
 from ingressctl.api.knative import ingresses, keys
 from ingressctl.api.kserve import route_labels
-from ingressctl.api.refs import Raw, Ref, controller_ref, labels_of, owner_of, ref_of
+from ingressctl.api.refs import Raw, Ref, controller_ref, labels_of, ref_of
 from ingressctl.api.switches import Switch
 from ingressctl.core import naming
 from ingressctl.core.access import policy
-from ingressctl.core.extensions import get_format
 from ingressctl.core.kinds import INFERENCE_GRAPH, KNATIVE_SERVICE
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source import cluster_local, privacy_signs
-from ingressctl.core.status import conditions, route_record, route_status, stored_routes
+from ingressctl.core.status import conditions, route_status, stored_routes
 from ingressctl.extensions.graph_privacy import record, restrictions
-from ingressctl.extensions.graph_privacy.restrictions import Restriction
+from ingressctl.extensions.graph_privacy.record import StepRecord
+from ingressctl.extensions.graph_privacy.restrictions import (
+    INTERNAL,
+    PRIVATE,
+    PROTECTED,
+    UNKNOWN,
+    Restriction,
+)
 
 
 class Verdict(NamedTuple):
@@ -44,10 +51,19 @@ def decide(graph: Raw, reader: Reader) -> Verdict:
     if not found:
         return Verdict()
     stored = record.read(graph)
-    if stored is None and _was_published(graph, reader):
-        return Verdict(tolerated=found)
-    new = [item for item in found if stored is None or item.key not in stored.tolerated]
+    is_published = _was_published(graph, reader)
+    new = [item for item in found if not _is_tolerated(item, stored, is_published=is_published)]
     return Verdict(obstacle=new[0]) if new else Verdict(tolerated=found)
+
+
+def _is_tolerated(item: Restriction, stored: StepRecord | None, *, is_published: bool) -> bool:
+    if stored is None:
+        return is_published
+    # Release 0.13 knew two causes, so the others are as new to its records as to a takeover.
+    is_new_cause = not stored.digest and item.cause not in (PRIVATE, PROTECTED)
+    if item.keeps_host or is_new_cause:
+        return is_published or item.key in stored.tolerated
+    return item.key in stored.tolerated and item.cause not in (UNKNOWN, INTERNAL)
 
 
 def is_decided(graph: Raw, reader: Reader) -> bool:
@@ -80,17 +96,8 @@ def _find_graph(obj: Raw, reader: Reader) -> Raw | None:
     return reader.get(owner) if owner and owner.group_kind == INFERENCE_GRAPH else None
 
 
-def has_public_route(obj: Raw, reader: Reader) -> bool:
-    """Return whether a stored route of a graph or KIngress has a public host."""
-    domain = reader.settings.cluster_domain
-    return any(route.is_exposed for route in route_record.read(obj) or ()) or any(
-        get_format(route, reader.providers).is_exposed(route, domain)
-        for route in stored_routes.list_objects(owner_of(obj), reader)
-    )
-
-
 def _was_published(graph: Raw, reader: Reader) -> bool:
-    """Return whether a graph without a record is served at a public host now."""
+    """Return whether a graph is served at a public host now."""
     status = get_mapping(route_status.decode(graph), "status")
     controller, is_own_status = (
         reader.settings.controller,
@@ -98,7 +105,7 @@ def _was_published(graph: Raw, reader: Reader) -> bool:
     )
     if not (is_own_status or controller.shares_status or "workloads" in reader.settings.write):
         return False  # it would never get a record, and so would tolerate everything
-    if has_public_route(graph, reader):
+    if stored_routes.is_exposed(graph, reader):
         return True
     host = urls.get_host(get_text(status, "url"))
     has_public_url = bool(host) and not naming.is_in_cluster(host, reader.settings.cluster_domain)
@@ -106,4 +113,4 @@ def _was_published(graph: Raw, reader: Reader) -> bool:
         return has_public_url and bool(is_own_status)  # KServe reports a URL that has no route
     ref = ref_of(graph)
     ingress = reader.get(Ref(*ingresses.KIND, ref.namespace, ref.name))
-    return has_public_url or (ingress is not None and has_public_route(ingress, reader))
+    return has_public_url or (ingress is not None and stored_routes.is_exposed(ingress, reader))

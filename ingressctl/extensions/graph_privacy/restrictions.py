@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from contextlib import suppress
+from functools import partial
 from typing import NamedTuple
 
 from ingressctl.api import limits
@@ -11,18 +12,22 @@ from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.kserve import configmaps, inferenceservices, route_labels
 from ingressctl.api.kserve.configmaps import ConfigError
 from ingressctl.api.refs import Raw, Ref, controller_ref, kind_of, ref_of
-from ingressctl.core import backends
+from ingressctl.core import backends, gaps, installed
 from ingressctl.core.access import controller_annotations, policy
 from ingressctl.core.backends import Identity
 from ingressctl.core.kinds import INFERENCE_GRAPH, INFERENCE_SERVICE, KNATIVE_SERVICE, SERVICE
 from ingressctl.core.routing import knative_hosts
 from ingressctl.core.snapshot import Reader
-from ingressctl.core.source import cluster_local, privacy_signs
+from ingressctl.core.source import cluster_local, gateway_choice, privacy_signs
 from ingressctl.core.status import private_tags
 from ingressctl.extensions.graph_privacy import record
 from ingressctl.extensions.graph_privacy.record import Target
 
 PRIVATE, PROTECTED = "private", "protected"
+UNKNOWN, INTERNAL = "unknown to the controller", "meant for a private network"
+_ANY_GATEWAY = ("*",)
+_PUBLIC_SUFFIXES = ("com", "org", "net", "io", "co")
+"""A host such as ``example.com`` has the form of a Service and its namespace."""
 
 
 class Restriction(NamedTuple):
@@ -31,6 +36,8 @@ class Restriction(NamedTuple):
     target: Ref
     cause: str
     part: str = ""
+    keeps_host: bool = False
+    """Whether a served host may stay, because the call is not new and may be harmless."""
 
     @property
     def key(self) -> str:
@@ -46,8 +53,18 @@ class Restriction(NamedTuple):
 
 def find_by_call(graph: Raw, reader: Reader) -> dict[Target, list[Restriction]]:
     """Return the graph's calls that reach something restricted, directly or through graphs."""
-    found = {call: _follow(call, ref_of(graph), reader) for call in _list_calls(graph, reader)}
+    gateways = _list_gateways(graph, reader)
+    found = {call: _follow(call, graph, gateways, reader) for call in _list_calls(graph, reader)}
     return {call: restrictions for call, restrictions in found.items() if restrictions}
+
+
+def has_new_restricted_call(graph: Raw, reader: Reader) -> bool:
+    """Return whether an edit has added a call that any public gateway must not lead to."""
+    stored = record.read(graph)
+    if stored is None or stored.digest in ("", record.compute_digest(graph)):
+        return False
+    calls = (call for call in _list_calls(graph, reader) if call not in stored.calls)
+    return any(_follow(call, graph, _ANY_GATEWAY, reader) for call in calls)
 
 
 def _list_calls(graph: Raw, reader: Reader) -> list[Target]:
@@ -57,20 +74,92 @@ def _list_calls(graph: Raw, reader: Reader) -> list[Target]:
     return list(dict.fromkeys((*current, *(stored.calls if stored else ()))))
 
 
-def _follow(first: Target, origin: Ref, reader: Reader) -> list[Restriction]:
+def _follow(
+    first: Target, origin: Raw, gateways: Sequence[str], reader: Reader
+) -> list[Restriction]:
     found: list[Restriction] = []
-    pending, entered = [first], {origin}
-    for call in pending:
-        for callee in backends.iter_identities(call.ref, reader):
+    pending, entered = [(origin, first)], {ref_of(origin)}
+    for caller, call in pending:
+        callees, inner = reader.traced(partial(_identify, call))
+        if doubt := _find_doubt(call, callees, inner):
+            keeps_host = doubt.cause == UNKNOWN and _was_served(caller, call)
+            found.append(doubt._replace(keeps_host=keeps_host))
+        for callee in callees:
             ref, obj = callee.owner, reader.get(callee.owner) or {}
-            own = [] if ref == origin else list(_iter_restrictions(obj, callee, call, reader))
+            if ref == ref_of(origin):
+                continue
+            own = [*_iter_restrictions(obj, callee, call, reader)]
+            own += _iter_omitted_gateways(obj, gateways, reader)
             found += own
+            if _is_internal(obj) and not _is_internal(origin):
+                found.append(Restriction(ref, INTERNAL, keeps_host=_was_served(caller, call)))
             # The owner of an exposed graph has made public whatever that graph reaches.
             is_end = own or cluster_local.is_marked_exposed(obj)
             if ref.group_kind == INFERENCE_GRAPH and ref not in entered and not is_end:
                 entered.add(ref)
-                pending += _list_calls(obj, reader)
+                pending += ((obj, following) for following in _list_calls(obj, reader))
     return list(dict.fromkeys(found))
+
+
+def _identify(call: Target, reader: Reader) -> list[Identity]:
+    return list(backends.iter_identities(call.ref, reader))
+
+
+def _find_doubt(call: Target, callees: list[Identity], reader: Reader) -> Restriction | None:
+    """Return a restriction if `callees` may be incomplete. `reader` has only looked for them."""
+    refs = [Ref(*item.key) for item in reader.lookups if item.what == "manifest"]
+    services = [ref for ref in refs if ref.group_kind == SERVICE]
+    stored = [] if callees else list(filter(None, map(reader.get_manifest, services)))
+    if labeled := next(filter(cluster_local.is_marked_private, stored), None):
+        return Restriction(ref_of(labeled), "labeled cluster-local")
+    # The owner may be orphaned, not restored yet, malformed or outside the controller's selector.
+    is_orphan = reader.snapshot.is_live and any(map(route_labels.find_owner, stored))
+    namespaces = {ref.namespace for ref in refs}.difference(_PUBLIC_SUFFIXES)
+    is_unwatched = any(gaps.is_unwatched(namespace, reader) for namespace in namespaces)
+    if is_orphan or is_unwatched or gaps.find(reader, call.namespace):
+        return Restriction(call.ref, UNKNOWN)
+    return None
+
+
+def _was_served(caller: Raw, call: Target) -> bool:
+    """Return whether a graph could be public with this call when it was last reconciled."""
+    stored = record.read(caller)
+    if stored is None or not stored.digest:
+        return True
+    is_known = call in stored.calls or stored.digest == record.compute_digest(caller)
+    return is_known and not stored.is_restricted
+
+
+def _list_gateways(graph: Raw, reader: Reader) -> Sequence[str]:
+    """Return the public gateways that would serve the graph."""
+    with suppress(ConfigError):  # no route is written then
+        text = reader.config(reader.settings.config_namespace, configmaps.NAME, "ingress")
+        ingress = configmaps.parse_ingress(text, gateway_optional=True)
+        mode = privacy_signs.get_mode(graph, reader)
+        provider = installed.select_provider(mode, ingress, reader)
+        default = gateway_choice.list_default(provider, mode, ingress, reader)
+        # Only a graph's own routes follow its choice, and Knative's hosts may be left to Knative.
+        is_chosen = mode == "Standard" or "workloads" in reader.settings.write
+        return (is_chosen and gateway_choice.list_selected(graph, default, reader)) or default
+    return ()
+
+
+def _iter_omitted_gateways(
+    obj: Raw, gateways: Sequence[str], reader: Reader
+) -> Iterator[Restriction]:
+    """Yield a restriction for each of the gateways that a callee's own choice leaves out."""
+    if kind_of(obj) == KNATIVE_SERVICE or not reader.settings.controller.routes.reads_extensions:
+        return
+    with suppress(ConfigError):
+        if selected := gateway_choice.list_selected(obj, (), reader):
+            for name in (name for name in gateways if name not in selected):
+                yield Restriction(ref_of(obj), f"not served at the gateway {name}")
+
+
+def _is_internal(obj: Raw) -> bool:
+    annotations = get_mapping(obj, "metadata", "annotations")
+    is_requested = bool(controller_annotations.list_internal(annotations))
+    return is_requested and not (privacy_signs.is_waived(obj) or _is_generated(obj))
 
 
 def _iter_restrictions(

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable
 
 from ingressctl.api.refs import Kind, Ref
+from ingressctl.core import gaps
 from ingressctl.core.kinds import CONFIG_MAP
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.settings import Settings
@@ -16,16 +17,13 @@ from ingressctl.plan.simulate.unreadable_inputs import RUNTIME_KINDS
 from ingressctl.reconcile.admission import admission_review
 from ingressctl.reconcile.pipeline import ReconcileResult
 from ingressctl.reconcile.resources import cache_filter, kinds
-from ingressctl.reconcile.writes import safe_pruning
 
 
 def lacks_runtime(result: ReconcileResult, forbidden: Collection[Kind]) -> bool:
     """Return whether a reconcile found no runtime, but may not have seen all of them."""
     unreadable = RUNTIME_KINDS.intersection(forbidden)
     has_failed = any(finding.code == codes.NO_USABLE_RUNTIME for finding in result.findings)
-    return has_failed and any(
-        scope[:2] in unreadable for scope in safe_pruning.list_read_scopes(result)
-    )
+    return has_failed and any(scope[:2] in unreadable for scope in gaps.iter_scopes(result.lookups))
 
 
 def withdraw(

@@ -51,7 +51,7 @@ class Replay(Snapshot):
         super().__init__(objects, cache.index)
         self.is_live, self.probes = cache.is_live, cache.probes
         self.alias_probes, self.incomplete = cache.alias_probes, cache.incomplete
-        self.get_proxied = cache.get_proxied
+        self.get_proxied, self.managed_since = cache.get_proxied, cache.managed_since
         self._cache = cache
         self._claims_by_host: dict[str, list[Claim]] | None = None
 

@@ -42,7 +42,7 @@ from urllib.parse import urlsplit
 from ingressctl.api.formats.mappings import get_mapping, list_items
 from ingressctl.api.refs import Kind, Raw, Ref, kind_of, owner_of, ref_of
 from ingressctl.api.switches import Switch
-from ingressctl.core import naming, waits
+from ingressctl.core import gaps, naming, waits
 from ingressctl.core.drift import managed_fields
 from ingressctl.core.kinds import SERVICE
 from ingressctl.core.results.gateway_waits import GatewayWait
@@ -75,12 +75,7 @@ class ApplyContext(Value, frozen=True):
 
     def is_incomplete(self, space: KindScope) -> bool:
         """Return whether a kind's list is incomplete in a namespace (None means any)."""
-        group, kind, namespace = space
-        for gap_group, gap_kind, gap_namespace in self.incomplete:
-            overlaps = gap_namespace is None or namespace in (None, gap_namespace)
-            if overlaps and (gap_group, gap_kind) == (group, kind):
-                return True
-        return False
+        return gaps.covers(self.incomplete, space)
 
 
 class RouteTimer:

@@ -12,12 +12,12 @@ from collections.abc import Iterable, Iterator
 
 from ingressctl.api.refs import Kind, Raw, Ref, is_terminating, kind_of, ref_of, uid_of
 from ingressctl.api.switches import Switch
+from ingressctl.core import gaps
 from ingressctl.core.control_annotations import is_paused
 from ingressctl.core.extensions import get_format
 from ingressctl.core.kinds import HTTP_ROUTE
 from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.core.status import conditions
-from ingressctl.core.store.dependencies import KindScope
 from ingressctl.core.values import Value
 from ingressctl.reconcile.diff import equality, sync_and_prune
 from ingressctl.reconcile.pipeline import ReconcileResult
@@ -163,15 +163,5 @@ def list_deletes(refs: Iterable[Ref], snapshot: Snapshot) -> Iterator[Delete]:
 
 def has_incomplete_input(result: ReconcileResult, context: ApplyContext) -> bool:
     """Return whether a reconcile read a list that is incomplete."""
-    return bool(context.incomplete) and any(map(context.is_incomplete, list_read_scopes(result)))
-
-
-def list_read_scopes(result: ReconcileResult) -> set[KindScope]:
-    """Return the kinds and namespaces that a reconcile read."""
-    found: set[KindScope] = set()
-    for lookup in result.lookups:
-        if lookup.what in ("get", "manifest", "list", "exists", "holds"):
-            found.add(lookup.key[:3])
-        elif lookup.what == "config":
-            found.add(("", "ConfigMap", lookup.key[0]))
-    return found
+    scopes = gaps.iter_scopes(result.lookups)
+    return bool(context.incomplete) and any(map(context.is_incomplete, scopes))

@@ -8,6 +8,7 @@ from ingressctl.api.kserve import configmaps
 from ingressctl.api.kserve.inferenceservices import MODE_ANNOTATION
 from ingressctl.api.refs import Raw, annotations_of, ref_of
 from ingressctl.api.switches import Switch
+from ingressctl.core.installed import select_provider as select_provider  # noqa: PLC0414
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader
 from ingressctl.finding_codes import codes
@@ -92,23 +93,6 @@ def check_mode(service: RoutableObject, config: KServeConfig) -> Iterator[Findin
         yield Finding.of(
             codes.NO_DEFAULT_DEPLOYMENT_MODE, service.ref, difference=Switch.OPTIONAL_DEPLOY_CONFIG
         )
-
-
-def select_provider(mode: str, ingress: configmaps.IngressConfig, reader: Reader) -> str:
-    """Return the provider for a mode, or "" if the mode is unknown.
-
-    --provider takes precedence, then ingress.provider, then KServe's own rule.
-    """
-    if mode not in ("Knative", "ModelMesh", "Standard"):
-        return ""
-    if reader.pinned_provider and mode == "Standard":
-        return reader.pinned_provider
-    chosen = reader.settings.provider or ingress.provider.get(mode, "")
-    if chosen:
-        return chosen
-    if mode != "Standard":
-        return "istio"
-    return "gateway_api" if ingress.enableGatewayApi else "ingress"
 
 
 def check_provider_enabled(provider: str, reader: Reader) -> str:

@@ -6,18 +6,22 @@ from collections.abc import Sequence
 
 from ingressctl.api.kserve.configmaps import IngressConfig
 from ingressctl.api.kserve.inferenceservices import GATEWAYS_ANNOTATION
-from ingressctl.api.refs import Raw, Ref, annotations_of, format_annotation_path, ref_of
+from ingressctl.api.refs import Raw, Ref, format_annotation_path, ref_of
 from ingressctl.core.installed import find_traits, suggest_providers
 from ingressctl.core.model import GatewayRef
-from ingressctl.core.passes import tenancy
 from ingressctl.core.provider import get_traits
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader
-from ingressctl.core.source.gateway_choice import GatewayChoice
+from ingressctl.core.source.gateway_choice import (
+    GatewayChoice,
+    find_allowed,
+    list_default,
+    list_selected,
+    parse_annotation,
+)
 from ingressctl.finding_codes import codes
 from ingressctl.sources.kserve.common import (
     configuration,
-    gateways,
     provider_moves,
 )
 
@@ -31,7 +35,7 @@ def is_limited(obj: Raw, reader: Reader) -> bool:
     """Return whether an annotation or a policy limits the gateways. Raises ConfigError."""
     if not reader.settings.controller.routes.reads_extensions:
         return False
-    return bool(_parse_annotation(obj)) or _find_allowed(ref_of(obj), reader) is not None
+    return bool(parse_annotation(obj)) or find_allowed(ref_of(obj), reader) is not None
 
 
 def choose(obj: Raw, mode: str, reader: Reader) -> GatewayChoice | None:
@@ -43,17 +47,10 @@ def choose(obj: Raw, mode: str, reader: Reader) -> GatewayChoice | None:
     if obstacle := _check_provider(ref, provider, mode, ingress, reader):
         return GatewayChoice(obstacle=obstacle)
     # Find the gateways that the configuration offers, and those that apply by default.
-    default = [
-        gateway.name for gateway in gateways.select_gateways(ingress, find_traits(provider, reader))
-    ]
-    if mode == "Knative" and not any(default):
-        default = list(ingress.gateways)
+    default = list_default(provider, mode, ingress, reader)
     offered = list(dict.fromkeys(filter(None, (*default, *ingress.ingressGateways))))
     # Apply the annotation and the tenant policy.
-    names, allowed = _parse_annotation(obj), _find_allowed(ref, reader)
-    if not names and allowed is not None:
-        # Without an annotation, the policy narrows the default gateways, or else replaces them.
-        names = [name for name in default if name in allowed] or list(allowed)
+    names, allowed = list_selected(obj, default, reader), find_allowed(ref, reader)
     others = set(provider_moves.list_in_use(mode, ingress, reader)) - {provider}
     if others and names:
         # One list names the gateways of all providers in use, and each takes its own.
@@ -107,16 +104,6 @@ def _report_unselected(ref: Ref, provider: str) -> Finding:
         text=f"no gateway of provider {provider} is selected",
         remedy=f"add one to {GATEWAYS_ANNOTATION}, or to the tenant policy's allowedGateways",
     )
-
-
-def _parse_annotation(obj: Raw) -> list[str]:
-    parts = str(annotations_of(obj).get(GATEWAYS_ANNOTATION) or "").split(",")
-    return list(dict.fromkeys(filter(None, map(str.strip, parts))))
-
-
-def _find_allowed(ref: Ref, reader: Reader) -> Sequence[str] | None:
-    policy = tenancy.find_policy(ref.namespace, reader)
-    return policy.allowedGateways if policy else None
 
 
 def _check_provider(

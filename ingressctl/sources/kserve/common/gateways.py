@@ -4,22 +4,8 @@ from __future__ import annotations
 
 from ingressctl.api import gateway_features
 from ingressctl.api.kserve.configmaps import IngressConfig
-from ingressctl.core.model import GatewayRef
 from ingressctl.core.provider import Traits
-
-
-def select_gateways(ingress: IngressConfig, traits: Traits) -> tuple[GatewayRef, ...]:
-    """Return a provider's configured Gateway, ingress class or Istio gateways."""
-    if traits.route_api == "HTTPProxy" and ingress.httpProxyClassName:
-        return (GatewayRef("class", ingress.httpProxyClassName),)
-    if traits.has_ingress_classes:
-        name = ingress.ingressClassName or ""
-        # KServe's default class is Istio's, which no Contour serves.
-        is_unset = traits.route_api == "HTTPProxy" and name == "istio"
-        return (GatewayRef("class", "" if is_unset else name),)
-    if traits.route_api == "VirtualService":
-        return tuple(GatewayRef("gateway", name) for name in ingress.gateways)
-    return (GatewayRef("gateway", ingress.kserveIngressGateway),)
+from ingressctl.core.source.gateway_choice import select_gateways as select_gateways  # noqa: PLC0414
 
 
 def allows_regex(ingress: IngressConfig, traits: Traits) -> bool:

@@ -22,7 +22,7 @@ from ingressctl.extensions.graph_privacy import publication, record, restriction
 from ingressctl.extensions.graph_privacy.restrictions import Restriction
 from ingressctl.finding_codes import codes
 from ingressctl.sources.kserve.common import configuration, knative_exposure, private_hosts
-from ingressctl.sources.kserve.inferencegraph import takeover
+from ingressctl.sources.kserve.inferencegraph import router_hold, takeover
 
 _REQUEUE_SECONDS = 1.0
 
@@ -68,16 +68,18 @@ def report(graph: Raw, outcome: Outcome, reader: Reader, now: datetime) -> Outco
     outcome = takeover.record_origin(graph, outcome, reader)
     if outcome.status is None or not reader.is_enabled(Switch.CLOSE_UNPROTECTED_HOSTS):
         return outcome
-    tolerated = publication.decide(graph, reader).tolerated
+    verdict = publication.decide(graph, reader)
     calls = list(restrictions.find_by_call(graph, reader))
     current = record.list_targets(graph) if calls else []
     former = {call for call in calls if call not in current}
     if former and _has_forgotten(former, graph, outcome.status, reader, now):
         calls = [call for call in calls if call not in former]
         reader.requeue_after(_REQUEUE_SECONDS)  # the new record may open the host
-    steps = record.StepRecord(tuple(calls), tuple(sorted(item.key for item in tolerated)))
+    steps = _build_record(graph, calls, verdict, reader, now)
+    if steps.hold:
+        outcome = router_hold.keep_routers(outcome, reader)
     key = route_status.PRIVATE_STEPS_ANNOTATION
-    status = route_status.annotate(outcome.status, key, record.serialize(steps))
+    status = route_status.annotate(outcome.status or {}, key, record.serialize(steps))
     if is_paused(graph) and record.read(graph) != steps:
         # Its status is not written, but without a current record it would tolerate too much.
         body = {"status": {"annotations": {key: record.serialize(steps)}}}
@@ -89,12 +91,32 @@ def report(graph: Raw, outcome: Outcome, reader: Reader, now: datetime) -> Outco
         reason = knative_exposure.REASON
         status = conditions.mark_false(status, "RouteReady", reason=reason, message=message)
     outcome = replace(outcome, status=status)
+    tolerated = [item for item in verdict.tolerated if item.cause != restrictions.UNKNOWN]
     if not tolerated:
         return outcome
     finding = _build_finding(codes.GRAPH_AWAITS_DECISION, graph, tolerated[0])
     text = f"{findings.format_message(finding)}; {findings.format_help(finding)}"
     events = (*outcome.events, Event("Warning", "VisibilityUndecided", text))
     return replace(outcome, findings=(*outcome.findings, finding), events=events)
+
+
+def _build_record(
+    graph: Raw,
+    calls: list[record.Target],
+    verdict: publication.Verdict,
+    reader: Reader,
+    now: datetime,
+) -> record.StepRecord:
+    keys, stored = {item.key for item in verdict.tolerated}, record.read(graph)
+    if stored and any(item.cause == restrictions.UNKNOWN for item in verdict.tolerated):
+        keys.update(stored.tolerated)  # they apply again once the step can be read
+    return record.StepRecord(
+        calls=tuple(calls),
+        tolerated=tuple(sorted(keys)),
+        digest=record.compute_digest(graph),
+        is_restricted=verdict.obstacle is not None or publication.is_decided(graph, reader),
+        hold=router_hold.advance(graph, reader, now),
+    )
 
 
 def _build_finding(code: str, graph: Raw, restriction: Restriction) -> Finding:

@@ -10,9 +10,10 @@ Service has a copy of the mark.
 from __future__ import annotations
 
 from contextlib import suppress
+from datetime import datetime
 
 from ingressctl.api import backups
-from ingressctl.api.formats.mappings import get_mapping
+from ingressctl.api.formats.mappings import get_mapping, get_text
 from ingressctl.api.formats.merge_patch import apply_merge_patch
 from ingressctl.api.kserve.configmaps import ConfigError
 from ingressctl.api.records import replace
@@ -37,8 +38,10 @@ def is_left_unrouted(graph: Raw, reader: Reader) -> bool:
         return False
     status = get_mapping(statuses.sanitize(graph), "status")
     is_marked = route_status.UNPUBLISHED_ANNOTATION in get_mapping(status, "annotations")
-    is_marked = is_marked or (not status and _may_have_lost_mark(graph, reader))
-    if not (is_marked or (record.read(graph) is None and _is_written_by_kserve(status))):
+    is_from_kserve = record.read(graph) is None and _is_written_by_kserve(status)
+    if not status or (is_from_kserve and _is_newer_than_takeover(graph, reader)):
+        is_from_kserve = _may_have_lost_mark(graph, reader)
+    if not (is_marked or is_from_kserve):
         return False
     route = conditions.get_condition(status, "RouteReady")
     if route.get("status") == "True" and not route.get("reason"):
@@ -56,6 +59,14 @@ def record_origin(graph: Raw, outcome: Outcome, reader: Reader) -> Outcome:
     return replace(outcome, status=marked, children=tuple(map(_mark_service, outcome.children)))
 
 
+def _is_newer_than_takeover(graph: Raw, reader: Reader) -> bool:
+    """Beside KServe, either controller may be the first to write the status of a new graph."""
+    since, created = reader.snapshot.managed_since, get_text(graph, "metadata", "creationTimestamp")
+    if not (since and created and reader.settings.controller.shares_status):
+        return False
+    return datetime.fromisoformat(created) > since
+
+
 def _mark_service(child: Child) -> Child:
     if child.ref.group_kind != SERVICE:
         return child
@@ -64,7 +75,7 @@ def _mark_service(child: Child) -> Child:
 
 
 def _may_have_lost_mark(graph: Raw, reader: Reader) -> bool:
-    """Return whether a graph without a status may have been restored from an unrouted one."""
+    """Return whether a graph without a record may have been restored from an unrouted one."""
     service = reader.get(Ref(*SERVICE, ref_of(graph).namespace, ref_of(graph).name))
     if route_status.UNPUBLISHED_ANNOTATION in annotations_of(service or {}):
         return True

@@ -8,13 +8,14 @@ effect is unknown.
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
+from itertools import product
 from typing import NamedTuple
 
 from ingressctl.api.access.settings import IN_CLUSTER
 from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.kserve.inferenceservices import Component, InferenceService
 from ingressctl.api.refs import Ref, annotations_of, labels_of
-from ingressctl.core import naming
+from ingressctl.core import gaps, naming
 from ingressctl.core.kinds import (
     AUTHORIZATION_POLICY,
     DEPLOYMENT,
@@ -203,10 +204,10 @@ def _find_unreadable(service: InferenceService, gateway: LocalGateway, reader: R
     if mode != "outside" and AUTHORIZATION_POLICY not in reader.settings.absent:
         istiod = mesh_proxies.list_istiod_namespaces(reader) or [mesh_proxies.DEFAULT_ROOT]
         homes.update(istiod, (home for _, home, _ in _find_waypoint(service, reader)))
-    watched = reader.settings.watched_namespaces
-    if watched and (unwatched := homes.difference(watched)):
-        return f"the controller does not watch the policies in namespace {min(unwatched)}"
-    for group, kind, home in sorted(reader.snapshot.incomplete, key=str):
-        if (group, kind) in _KINDS and (home is None or home in homes):
-            return f"the controller cannot list objects of the kind {kind}"
+    for home in sorted(homes):
+        if gaps.is_unwatched(home, reader):
+            return f"the controller does not watch the policies in namespace {home}"
+    for kind, home in product(sorted(_KINDS), homes):
+        if gaps.is_unreadable(kind, home, reader):
+            return f"the controller cannot list objects of the kind {kind[1]}"
     return ""

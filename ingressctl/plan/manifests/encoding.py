@@ -16,7 +16,12 @@ _IN_SYNTAX = re.compile(rf"^[ -]*(?:[\w./\"'-]+ ?:? *)?[{_SPACES}]|^[^#]*[{_SPAC
 
 def decode(data: bytes) -> str:
     """Return a file's text, also from the UTF-16 that PowerShell writes. Raises UnicodeError."""
-    return data.decode(json.detect_encoding(data))
+    return drop_byte_order_marks(data.decode(json.detect_encoding(data)))
+
+
+def drop_byte_order_marks(text: str) -> str:
+    """Remove the marks that joined files bring along, each at the start of a line."""
+    return re.sub("(?m)^\ufeff+", "", text) if "\ufeff" in text else text
 
 
 def to_utf8(data: bytes) -> bytes:

@@ -16,7 +16,7 @@ from yaml import YAMLError
 
 from ingressctl.api.formats.line_diff import LineMatcher
 from ingressctl.api.refs import Raw
-from ingressctl.plan.manifests import yaml_comments, yaml_parser, yaml_spans, yaml_writer
+from ingressctl.plan.manifests import encoding, yaml_comments, yaml_parser, yaml_spans, yaml_writer
 from ingressctl.plan.manifests.yaml_spans import Entry, Node
 
 _BOM = b"\xef\xbb\xbf"
@@ -46,7 +46,7 @@ def edit_objects(data: bytes, transform: Callable[[Raw], Raw]) -> EditedFile:
     """Apply `transform` to each document and List item. Raises YamlEditError."""
     bom = _BOM if data.startswith(_BOM) else b""
     try:
-        text = data.removeprefix(_BOM).decode()
+        text = encoding.drop_byte_order_marks(data.decode())
     except UnicodeDecodeError:
         raise YamlEditError("only UTF-8 files can be edited") from None
     try:

@@ -169,3 +169,12 @@ def test_the_line_of_a_field_is_found_again() -> None:
     assert loader.find_field_line(text.encode(), 6, "spec.ports[0].port") == 12
     assert loader.find_field_line(text.encode(), 6, "spec.ports[0].name") == 12
     assert loader.find_field_line(text.encode(), 1, "metadata.name") == 4
+
+
+@pytest.mark.parametrize("codec", ["utf-8", "utf-16-le"])
+@pytest.mark.parametrize("form", ["\ufeff---\n{}", "\ufeff# a note\n{}---\n", "\ufeff{}---\r\n"])
+def test_joined_files_may_each_have_a_byte_order_mark(form, codec):
+    text = "".join(form.format(SERVICE.format(name=name)) for name in ("oak", "elm"))
+    result = loader.parse(text.encode(codec), "all.yaml")
+    assert [item.obj["metadata"]["name"] for item in result.documents] == ["oak", "elm"]
+    assert not result.errors

@@ -59,6 +59,12 @@ def test_only_changed_values_are_rewritten(name, windows):
     assert yaml_editor.edit_objects(before, lambda _: load(after)).data == after
 
 
+def test_joined_files_are_edited_and_keep_only_their_first_byte_order_mark():
+    joined = "\ufeffa: 1\n---\n\ufeffa: 2\n".encode()
+    edited = yaml_editor.edit_objects(joined, lambda obj: {"a": obj["a"] + 5})
+    assert edited.data.decode() == "\ufeffa: 6\n---\na: 7\n"
+
+
 def test_the_comments_of_removed_values_are_returned_and_not_given_to_others():
     before = b"a:\n- name: b  # bee\n- name: c\nn: 1\nl:\n- n: 2  # two\n"
     after = b"a:\n- name: x\n- name: c\nn: 1\n"

@@ -28,7 +28,7 @@ _CONSENT = Wait(
 def stop_stable(size: Size, now: datetime) -> Size:
     """Give the stable version's pod to the canary."""
     handover = Handover(0, capped_until=now + STOP_TIME)
-    started = size.outage_since or now
+    size, started = replace(size, given_up=""), size.outage_since or now
     return replace(size, exchange_at=now, exchange=BY_PLAN, handover=handover, outage_since=started)
 
 
@@ -63,7 +63,10 @@ def decide(split: Split, size: Size, now: datetime) -> Sizing:
         return Sizing(0, canary=STOPPED)
     if split.is_wanted and split.may_stop_stable:
         return Sizing(0, size, canary=STOPPED, is_stop_due=True)
-    return Sizing(0, size, canary=STOPPED, wait=_CONSENT if split.is_wanted else None)
+    wait = _CONSENT
+    if size.given_up:
+        wait = Wait(Reason.CONFIGURATION, f"another edit of the spec, because {size.given_up}")
+    return Sizing(0, size, canary=STOPPED, wait=wait if split.is_wanted else None)
 
 
 def _may_keep_pod(split: Split) -> bool:

@@ -283,7 +283,7 @@ def _give_pod_back(state: RolloutState, message: str, now: datetime) -> Decision
     if not progress.is_accepted:
         return Decision(_roll_back(progress, message, "" if state.has_started else state.spec_hash))
     if progress.size and progress.size.is_stable_stopped:
-        size = last_pod.restart_stable(progress.size, now)
+        size = replace(last_pod.restart_stable(progress.size, now), given_up=message)
         progress = replace(progress, size=size, waiting_since=None)
     return Decision(replace(progress, message=message))
 

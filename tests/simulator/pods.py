@@ -256,7 +256,9 @@ class Pods:
                 pods.is_ready or pods.lacks for pods in current
             )
             is_updated = is_updated and len(current) == size
-            self._sets[ref] = kept = current if is_updated else [*old[:size], *current]
+            # Old pods go only as far as `maxUnavailable: 25%` allows.
+            missing = size - size // 4 - sum(pods.is_ready for pods in current)
+            self._sets[ref] = kept = [*old[: max(missing, 0) if is_updated else size], *current]
             for pods in current:
                 self._place(pods)
         for pods in before:

@@ -293,6 +293,7 @@ INTERNAL_KEYS = frozenset(
         "components",
         "count-backends",
         "generation-offset",
+        "earlier-pods",
         "graph-checksum",
         "hosts",
         "ingress-namespace",

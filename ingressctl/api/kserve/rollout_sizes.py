@@ -108,6 +108,8 @@ class Size(msgspec.Struct, frozen=True, omit_defaults=True, rename="camel"):
     """With `maxSurge: 0`, since when the service has been down, or one pod short."""
     stalled_since: Time | None = None
     """Since when the new pod has made no progress during that time."""
+    given_up: str = ""
+    """Why an accepted model has given the only pod back."""
 
     @property
     def is_stable_stopped(self) -> bool:

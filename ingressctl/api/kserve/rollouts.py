@@ -26,6 +26,8 @@ PLAN_ANNOTATION = "ingressctl.dev/rollout"
 PLAN_PATH = f'metadata.annotations["{PLAN_ANNOTATION}"]'
 PROGRESS_ANNOTATION = "ingressctl.dev/rollout-progress"
 MODELS_ANNOTATION = "ingressctl.dev/rollout-models"
+EARLIER_PODS_ANNOTATION = "ingressctl.dev/earlier-pods"
+"""On a Deployment that replaces its pods in place: how to get the earlier ones back."""
 STATE_ANNOTATIONS = (PROGRESS_ANNOTATION, MODELS_ANNOTATION)
 NO_ROLLOUT = "there is no new revision to roll out"
 """The message of a progress that only records which model serves."""

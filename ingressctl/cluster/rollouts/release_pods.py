@@ -7,14 +7,12 @@ its autoscaler may be gone too. An idle one stays stopped, or is stopped if it i
 from __future__ import annotations
 
 from collections.abc import Awaitable, Collection, Iterable, Sequence
-from datetime import UTC, datetime
 
 from ingressctl.api.formats.selectors import Selector
 from ingressctl.api.knative import keys, revision_overrides
 from ingressctl.api.knative.names import build_deployment_name
 from ingressctl.api.knative.revision_overrides import CLASS, PARKED
 from ingressctl.api.kserve import inferenceservices, rollouts, route_labels, route_pins
-from ingressctl.api.kserve.rollout_sizes import STOPPED
 from ingressctl.api.refs import Raw, Ref, labels_of, ref_of
 from ingressctl.cluster.client import api_errors
 from ingressctl.cluster.client.api_errors import ApiStatusError
@@ -24,7 +22,7 @@ from ingressctl.cluster.webhook.pin_configurations import PinConfiguration
 from ingressctl.core.kinds import DEPLOYMENT, KNATIVE_REVISION, KNATIVE_ROUTE
 from ingressctl.extensions.serving.resources import POD_AUTOSCALER
 from ingressctl.rollouts import room
-from ingressctl.rollouts.pools import Pool, Sizing, Split
+from ingressctl.rollouts.pools import Pool, Split
 
 _Change = tuple[Ref, Awaitable[None]]
 
@@ -89,7 +87,7 @@ def _must_stop(owner: Raw, idle: Raw) -> bool:
     plan = rollouts.read_plan(owner)
     pool = Pool(is_stopped=revision_overrides.is_parked(idle))
     split = Split(Pool(), pool, 0, 0, is_open=False, max_surge=plan.max_surge if plan else None)
-    return room.assign(split, Sizing(0), datetime.now(UTC)).canary == STOPPED
+    return room.must_stop(split)
 
 
 def _list_serving(route: Raw) -> set[str]:

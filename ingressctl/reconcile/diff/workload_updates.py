@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
-from ingressctl.api.kserve.rollouts import STATE_ANNOTATIONS
+from ingressctl.api.kserve.rollouts import EARLIER_PODS_ANNOTATION, STATE_ANNOTATIONS
 from ingressctl.api.refs import Raw, annotations_of, group_of, is_alias, labels_of
 from ingressctl.api.switches import Switch
 from ingressctl.core.drift import spec_comparison, workloads
@@ -101,7 +101,8 @@ def _update_config_map(stored: Raw, desired: Raw) -> Raw | None:
 
 def _update_deployment(stored: Raw, desired: Raw) -> Raw | None:
     """Replace the spec, keeping the immutable selector and any autoscaled replicas."""
-    if workloads.has_desired_spec(stored, desired):
+    before, after = (annotations_of(obj).get(EARLIER_PODS_ANNOTATION) for obj in (stored, desired))
+    if before == after and workloads.has_desired_spec(stored, desired):
         return None
     stored_spec = stored.get("spec") or {}
     kept = {key: stored_spec[key] for key in ("selector", "replicas") if key in stored_spec}

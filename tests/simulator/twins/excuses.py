@@ -225,8 +225,6 @@ def _is_down_by_consent(run, tick):
         seconds += DEFAULT_OUTAGE_TIMEOUT.total_seconds()
     elif not kinds.isdisjoint(UNSTARTABLE):
         seconds += GIVE_UP_SECONDS
-    if run.history.load_seconds > DEADLINE_SECONDS and run.history.setup.endswith("Knative"):
-        seconds += DEADLINE_SECONDS  # Knative replaces the first pod, which is too slow
     recent = _list_recent(run.moments, tick, seconds)
     sizes = (moment.progress and moment.progress.size for moment in recent)
     holders = {

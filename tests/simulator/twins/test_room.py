@@ -73,6 +73,44 @@ def test_the_gap_ends_if_the_new_pod_cannot_start(setup, kind, cause):
 
 
 @in_each_setup
+@pytest.mark.parametrize("edit", tiers.sample(["revert", "skip"]))
+def test_a_skip_to_a_model_that_cannot_start_gives_the_only_pod_back(setup, edit):
+    with scenes.start(setup, ONLY_POD, quota=1) as scene:
+        scene.cluster.pods.missing_models.add("v2")
+        scene.apply("skip")
+        assert scene.count_down(900) <= 240
+        assert (scene.requested, scene.ready) == ({"v1": 1}, {"v1": 1})
+        assert "download" in scene.team.progress.message
+        assert not scene.is_wait_met("rollout")
+
+        scene.team.plan = ONLY_POD
+        scene.apply(edit)
+        assert scene.count_down(900) <= (0 if edit == "revert" else RESTART_SECONDS)
+        version = "v1" if edit == "revert" else "v3"
+        assert (scene.requested, scene.team.shares) == ({version: 1}, {version: 100})
+        assert scene.is_wait_met("rollout")
+
+
+@in_each_setup
+def test_a_commit_while_the_only_pod_reloads_costs_no_second_wait(setup):
+    with scenes.start(setup, ONLY_POD, quota=1) as scene:
+        scene.apply("evict")
+        down = scene.count_down(20)
+        scene.apply("model", "good")
+        assert down + scene.count_down(1500) <= 2 * RESTART_SECONDS
+        assert scene.ready == {"v2": 1}
+
+
+@in_each_setup
+def test_a_model_that_outlasts_the_progress_deadline_loads_once(setup):
+    with scenes.start(setup, ONLY_POD, quota=1) as scene:
+        scene.apply("model", "good")
+        scene.cluster.pods.start_seconds["v2"] = 700
+        assert scene.count_down(2400) <= 700 + RESTART_SECONDS - scenes.LOAD_SECONDS
+        assert scene.ready == {"v2": 1}
+
+
+@in_each_setup
 def test_the_gap_ends_if_no_node_fits_the_new_pod(setup):
     with scenes.start(setup, ONLY_POD, nodes=1) as scene:
         scene.cluster.pods.without_nodes.add("v2")

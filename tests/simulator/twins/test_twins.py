@@ -12,10 +12,8 @@ from tests.simulator.twins.histories import Event, History
 SOAK_HISTORIES = int(os.environ.get("INGRESSCTL_TWIN_HISTORIES", "2000"))
 FIRST_SEED = int(os.environ.get("INGRESSCTL_TWIN_SEED", "0"))
 FOUND_FAULTS = (275, 280, 329, 410, 904, 1087, 1101, 1145, 1166, 1270, 1300, 1387, 1580, 1618, 1886)
-FOUND_IN_EMERGENCIES = (316, 319, 462, 547, 871, 1375, 1416)
+FOUND_IN_EMERGENCIES = (316, 319, 462, 547, 871, 1375, 1416, 175, 1683, 1721)
 KNOWN_FAULTS = {
-    1683: "beside KServe, an evicted only pod and an early promotion prolong the outage",
-    1721: "after an edit to maxSurge: 0, a step of 100% takes four of five stable pods at once",
     1805: "beside KServe, a quota that shrinks after an eviction stays full",
 }
 

@@ -53,10 +53,8 @@ def decide(scope: ServiceScope, split: Split, step: Progress, before: Progress) 
     if not (split.weight == split.moved == FULL_PERCENT and scope.now):
         return sizing
     # The owner has asked for no traffic on the stable version, so it is only a reserve.
-    reserve = room.assign(
-        pod_pools.promote(split, split.canary, split.stable), Sizing(0), scope.now
-    )
-    if reserve.canary == STOPPED and split.canary.lacks_room | split.stable.is_stopped:
+    is_in_the_way = room.must_stop(pod_pools.promote(split, split.canary, split.stable))
+    if is_in_the_way and (split.canary.lacks_room or split.stable.is_stopped):
         wanted = sizing.size.wanted if sizing.size else 1
         return replace(sizing, share=FULL_PERCENT, stable=STOPPED, canary=Scale(wanted), wait=None)
     return replace(sizing, share=FULL_PERCENT, wait=None)

@@ -117,6 +117,11 @@ def hash_spec(scope: ServiceScope, canary: str) -> str:
     return _hash([spec, find_runtime(scope, canary if scope.is_standard else None)])
 
 
+def hash_predictor(scope: ServiceScope) -> str:
+    """Hash the same for a Standard-mode predictor."""
+    return _hash([scope.get_component_spec("predictor"), find_runtime(scope)])
+
+
 def hash_runtime(scope: ServiceScope) -> str:
     """Hash the predictor's runtime."""
     return _hash(find_runtime(scope))

@@ -32,7 +32,7 @@ from ingressctl.sources.kserve.rollouts import (
     target,
     wind_down,
 )
-from ingressctl.sources.kserve.rollouts.deployments import hand_weights, sizes
+from ingressctl.sources.kserve.rollouts.deployments import hand_weights, in_place
 from ingressctl.sources.kserve.rollouts.deployments.adapter import DeploymentAdapter
 from ingressctl.sources.kserve.rollouts.knative import next_stable
 from ingressctl.sources.kserve.rollouts.own_revisions import hand_weights as revision_weights
@@ -94,7 +94,9 @@ def reconcile(scope: ServiceScope, build: Build) -> Outcome:
         outcome = _roll_out(scope, adapter, plan, decided, history.progress)
     else:
         handover = wind_down.size_predictor(scope, history.progress)
-        outcome = wind_down.report(scope, build(sizes.replace_in_place(scope, history)), handover)
+        outcome, undone = in_place.watch(scope, plan, build(in_place.set_strategy(scope, history)))
+        handover = undone or handover
+        outcome = wind_down.report(scope, outcome, handover)
     if state := outcome.rollout:
         state = comparison.add_job(scope, gate_metrics.add_series(scope, state, outcome, obstacle))
         outcome = replace(

@@ -89,12 +89,12 @@ def drain(
     is_idle = stored.is_complete and members[0].served == FULL_PERCENT
     is_outdated = is_idle and _has_outdated_predictor(scope, build)
     split, sizing = _decide(scope, stored, members, is_outdated=is_outdated)
-    if is_outdated and (split.stable.lacks_room or split.stable.is_stopped):
+    if is_outdated and room.must_stop(pod_pools.promote(split, split.canary, split.stable)):
         sizing = replace(sizing, stable=STOPPED)  # its rolling update would keep the old pod
     has_begun = stored.size is not None and stored.size.leaving
     if not ((sizing.share or has_begun) and sizing.size):
         return None
-    if canary not in ("", stored.canary):  # it would take the room that is freed
+    if canary not in ("", stored.canary):  # it cannot start before the earlier rollout has ended
         sizes.scale_canary(scope, canary, STOPPED, 0, 0)
         scope = replace(scope, service=target.with_weight(scope.service, scope.mode, canary, 0))
     size = replace(sizing.size, leaving=stored.canary)
@@ -246,7 +246,7 @@ def _join(members: Sequence[_Member], needed: int) -> Pool:
 def _yield_room(scope: ServiceScope, serving: Pool, idle: Sequence[_Member]) -> None:
     for item in idle if scope.now else ():
         split = Split(serving, item.pool, weight=0, served=0, is_open=True, is_wanted=False)
-        if scope.now and room.assign(split, Sizing(0), scope.now).canary == STOPPED:
+        if room.must_stop(split):
             sizes.scale_canary(scope, item.name, STOPPED, 0, 0)
 
 

@@ -11,14 +11,12 @@ from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, labels_of, uid_of
 from ingressctl.core.kinds import POD, SCALED_OBJECT
 from ingressctl.core.status import conditions, workload_progress
+from ingressctl.rollouts import room
 from ingressctl.rollouts.pools import Pool, Sizing, Split, count_part
-from ingressctl.rollouts.verdicts import History
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
 from ingressctl.sources.kserve.inferenceservice.workloads import canaries, promotions, split_bypass
 from ingressctl.sources.kserve.pods import names, pod_health
 from ingressctl.sources.kserve.rollouts import pod_pools
-
-_NO_SURGE = {"type": "RollingUpdate", "rollingUpdate": {"maxSurge": 0, "maxUnavailable": 1}}
 
 
 def decide(scope: ServiceScope, progress: Progress, stored: Progress | None) -> Sizing:
@@ -70,7 +68,8 @@ def _size_succeeded(
     Its size stays on record, and so does an exchange, because the promotion needs both.
     """
     predictor, canary = split.stable, split.canary
-    result = pod_pools.decide(scope, pod_pools.promote(split, canary, predictor), progress, stored)
+    promoted = pod_pools.promote(split, canary, predictor)
+    result = pod_pools.decide(scope, promoted, progress, stored)
     before = stored.size if stored and stored.size else Size(0)
     needed = max(result.size.needed if result.size else canary.desired, canary.minimum, 1)
     size = result.size or Size(needed, release_at=before.release_at, basis=before.basis)
@@ -86,7 +85,7 @@ def _size_succeeded(
     if not split.can_scale:
         return Sizing(progress.weight)
     is_bypassed = not split.has_no_spare and split_bypass.is_bypassed(scope.service, scope.reader)
-    is_idle = split.has_no_spare or (result.canary == STOPPED and not is_bypassed)
+    is_idle = room.must_stop(promoted) and not is_bypassed
     stable = STOPPED if is_idle else Scale(min(predictor.minimum, 1))
     return Sizing(progress.weight, size if is_kept else None, stable, result.stable)
 
@@ -101,7 +100,7 @@ def apply(scope: ServiceScope, progress: Progress, sizing: Sizing) -> None:
         if progress.stage == "RolledBack" and scale != STOPPED:
             scale = Scale(max(scale.pods if scale else 1, 1), is_capped=True)
         scale_canary(scope, progress.canary, scale, progress.weight, sizing.share)
-    elif sizing.size and sizing.size.is_stable_restarting:
+    elif sizing.canary == STOPPED and sizing.size and sizing.size.is_stable_restarting:
         aborted = _find_canary(scope, progress.canary)
         if aborted and not aborted.trafficPercent:  # it has the pod that the predictor needs
             scope.draft.canary_scales = {progress.canary: STOPPED}
@@ -123,26 +122,6 @@ def scale_canary(
         )
     completed = canaries.complete_scale(scale, scope.service, share)
     scope.draft.canary_scales = {**scope.draft.canary_scales, name: completed}
-
-
-def replace_in_place(scope: ServiceScope, history: History) -> ServiceScope:
-    """Apply `maxSurge: 0` to an accepted model in the predictor, which gets no canary."""
-    if not (scope.is_standard and pod_pools.has_no_spare(scope)) or history.is_stable_unchecked:
-        return scope
-    stored = scope.get_deployment(scope.service.object_name("predictor"))
-    template, spec = get_mapping(stored, "spec", "template"), scope.get_component_spec("predictor")
-    is_new = bool(template) and not promotions.has_model(template, spec)
-    is_replacing = get_mapping(stored, "spec", "strategy") == _NO_SURGE
-    if not (is_new or (is_replacing and not workload_progress.is_rolled_out(stored))):
-        return scope
-    raw, predictor = (
-        scope.service.raw,
-        {**spec, "deploymentStrategy": spec.get("deploymentStrategy") or _NO_SURGE},
-    )
-    return replace(
-        scope,
-        service=scope.service.with_raw({**raw, "spec": {**raw["spec"], "predictor": predictor}}),
-    )
 
 
 def count_fixed_pods(scope: ServiceScope, progress: Progress) -> int:

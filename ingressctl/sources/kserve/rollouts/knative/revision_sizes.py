@@ -21,8 +21,8 @@ from ingressctl.api.refs import Raw, labels_of
 from ingressctl.api.traffic import FULL_PERCENT
 from ingressctl.core.results.outcome import Patch
 from ingressctl.core.values import Value
-from ingressctl.rollouts import verdicts
-from ingressctl.rollouts.pools import Sizing
+from ingressctl.rollouts import room, verdicts
+from ingressctl.rollouts.pools import Pool, Sizing, Split
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
 from ingressctl.sources.kserve.inferenceservice.status import restored_revisions
 from ingressctl.sources.kserve.rollouts import pod_pools
@@ -177,7 +177,11 @@ def build_patches(
             keeps_parked=not is_over,
         )
         if item.name == progress.canary:
-            upkeep = replace(upkeep, scales=_list_scales(scope, item, progress, sizing))
+            upkeep = replace(
+                upkeep,
+                scales=_list_scales(scope, item, progress, sizing),
+                loading=item.latest.name if _is_loading_late(scope, item.latest, sizing) else "",
+            )
             if _is_unstarted(item.latest, progress):
                 upkeep = replace(upkeep, unstarted=item.latest.name)
             is_in_the_way = is_short or revision_upkeep.is_parked(scope, item.latest.name)
@@ -192,6 +196,15 @@ def build_patches(
         yield from revision_upkeep.build_patches(scope, item.name, upkeep)
         if item.stable.has_ready_pod and scope.reader.snapshot.is_live:
             yield from frozen_routes.lower_shares(scope, item.routing, item.stable.name)
+
+
+def _is_loading_late(scope: ServiceScope, canary: Revision, sizing: Sizing) -> bool:
+    """Return whether Knative's deadline has passed for a pod for which a stable one has stopped.
+
+    Knative would replace it, and so double the outage. The plan's own timeout still applies.
+    """
+    is_in_gap = bool(sizing.size and sizing.size.outage_since) and pod_pools.has_no_spare(scope)
+    return is_in_gap and canary.is_past_deadline and canary.has_placed_pod
 
 
 def _is_unstarted(revision: Revision, progress: Progress) -> bool:
@@ -262,7 +275,10 @@ def _list_scales(
     else:
         sizes = [(canary.stable, sizing.stable), (canary.latest, sizing.canary)]
     is_succeeded = progress.is_complete and canary.latest.raw and canary.latest != canary.stable
-    if is_succeeded and revision_upkeep.is_parked(scope, canary.stable.name):
+    former = Pool(
+        is_stopped=bool(is_succeeded) and revision_upkeep.is_parked(scope, canary.stable.name)
+    )
+    if room.must_stop(Split(Pool(), former, weight=0, served=0, is_open=False)):
         sizes.append((canary.stable, STOPPED))  # until the status names its successor
     return _apply_bounds(scope, sizes)
 

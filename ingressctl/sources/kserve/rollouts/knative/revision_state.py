@@ -28,7 +28,6 @@ CREATING = Wait(Reason.KNATIVE, "Knative to create the latest revision")
 STARTING = Wait(Reason.STARTING, "the latest revision to become ready")
 
 _DEFAULT_PROBE_SECONDS, _DEFAULT_PROBE_RESULTS = 10, 3
-_PROGRESS_DEADLINE = "serving.knative.dev/progress-deadline"
 _DEFAULT_PROGRESS_DEADLINE = timedelta(minutes=10)
 
 
@@ -70,6 +69,11 @@ class Revision(Value, frozen=True):
     def has_failed(self) -> bool:
         """Whether it is missing, or Knative has given up on it for now."""
         return not self.raw or self.ready_condition.get("status") == "False"
+
+    @property
+    def is_past_deadline(self) -> bool:
+        """Whether Knative has given up on it because no pod was ready in time."""
+        return self.ready_condition.get("reason") == "ProgressDeadlineExceeded"
 
     @property
     def is_lost(self) -> bool:
@@ -180,6 +184,9 @@ def add_health(
 ) -> RolloutState:
     """Add the crashes of a canary that exists, and a wait if either revision cannot serve."""
     progress = state.progress
+    # A revision that the rollout has stopped cannot recover, so nothing may wait for that.
+    is_stopped = bool(progress.size and progress.size.is_stable_stopped)
+    is_down = bool(stable.name) and stable.is_down and not is_stopped
     state = replace(
         state,
         has_started=canary.has_started(progress),
@@ -187,7 +194,7 @@ def add_health(
             canary.pods, progress.pod_crashes, scope.reader, scope.now
         ),
         interrupted_pods=canary.pods.interrupted,
-        is_stable_down=bool(stable.name) and stable.is_down and not progress.is_accepted,
+        is_stable_down=is_down and not progress.is_accepted,
         is_stable_lost=stable.is_lost,
     )
     if not canary.can_serve(progress):
@@ -222,9 +229,11 @@ def _explain(scope: ServiceScope, stable: Revision, canary: Revision, *, has_sta
 
 def _explain_start(scope: ServiceScope, canary: Revision) -> Wait:
     """Name Knative's progress deadline once it has struck, or once its default has passed."""
+    if pod_pools.has_no_spare(scope):
+        return STARTING  # the rollout keeps that pod
     created = parse_timestamp(get_text(canary.raw, "metadata", "creationTimestamp"))
-    is_late = canary.ready_condition.get("reason") == "ProgressDeadlineExceeded"
-    if created and scope.now and _PROGRESS_DEADLINE not in annotations_of(canary.raw):
+    is_late = canary.is_past_deadline
+    if created and scope.now and keys.PROGRESS_DEADLINE not in annotations_of(canary.raw):
         remaining = (created + _DEFAULT_PROGRESS_DEADLINE - scope.now).total_seconds()
         is_late = is_late or remaining <= 0
         if remaining > 0:
@@ -233,7 +242,7 @@ def _explain_start(scope: ServiceScope, canary: Revision) -> Wait:
         return STARTING
     advice = (
         "Knative replaces a pod that is not ready within its progress deadline, so if the model "
-        f"loads for longer, raise the annotation {_PROGRESS_DEADLINE}"
+        f"loads for longer, raise the annotation {keys.PROGRESS_DEADLINE}"
     )
     return Wait(Reason.STARTING, f"{STARTING.subject}; {advice}")
 

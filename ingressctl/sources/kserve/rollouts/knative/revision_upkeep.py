@@ -52,6 +52,8 @@ class Upkeep(Value, frozen=True):
     """The revisions that have traffic or are meant to get some. They are never parked."""
     unstarted: str = ""
     """A canary that Knative has given up on before it had a ready pod."""
+    loading: str = ""
+    """Such a canary whose pod still loads. It is taken from its autoscaler, which would stop it."""
     needs_room: bool = False
     """Whether to park the unused revisions that still have pods."""
     keeps_parked: bool = False
@@ -112,6 +114,8 @@ class _Action(Enum):
     """What becomes of a revision's overrides."""
 
     PARK = auto()
+    HOLD = auto()
+    """It is parked, but keeps its pods."""
     DRAIN = auto()
     SIZE = auto()
     """It gets its entry of `Upkeep.scales`, or else its own size."""
@@ -124,6 +128,8 @@ def _select_action(
     name, is_unused = ref_of(revision).name, _is_unused(revision, upkeep)
     if upkeep.scales.get(name) == STOPPED:
         return _Action.PARK
+    if name == upkeep.loading:
+        return _Action.HOLD
     if revision_overrides.is_parked(scaled):
         return _Action.PARK if is_unused and upkeep.keeps_parked else _Action.SIZE
     if is_unused and upkeep.needs_room and (pods or _count_replicas(scope, revision)):
@@ -169,7 +175,7 @@ def _build_overrides(
     scope: ServiceScope, scaled: Raw, action: _Action, scale: Scale | None
 ) -> dict[str, str | None] | None:
     """Return the annotations that replace the user's, or None to keep the current ones."""
-    if action is _Action.PARK:
+    if action in (_Action.PARK, _Action.HOLD):
         return {CLASS: PARKED}
     if action is _Action.DRAIN:
         own = Annotations(annotations_of(revision_overrides.restore(scaled)))

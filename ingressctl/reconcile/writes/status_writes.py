@@ -6,11 +6,11 @@ from collections.abc import Mapping
 from datetime import datetime
 from typing import Any, NamedTuple
 
-from ingressctl.api.formats.mappings import get_mapping
+from ingressctl.api.formats.mappings import get_mapping, get_text
 from ingressctl.api.formats.timestamps import format_timestamp
 from ingressctl.api.refs import Raw, Ref
 from ingressctl.core.settings import Settings
-from ingressctl.core.status import conditions
+from ingressctl.core.status import conditions, route_status
 from ingressctl.reconcile.pipeline import ReconcileResult
 from ingressctl.reconcile.writes import propagation
 from ingressctl.reconcile.writes.propagation import ApplyContext
@@ -52,6 +52,8 @@ def adjust_for_propagation(
     host_pending = propagation.has_pending_host(obj, result, settings, delay)
     if delay_ready:
         status = propagation.mark_waiting(status, result, context)
+        served = get_text(obj, "status", "annotations", route_status.SERVED_ANNOTATION)
+        status = route_status.annotate(status, route_status.SERVED_ANNOTATION, served)
     elif stay_ready:
         status = propagation.keep_ready(status, result)
     elif is_report_awaited:

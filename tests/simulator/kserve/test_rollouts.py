@@ -5,6 +5,7 @@ import pytest
 from ingressctl.api.kserve.inferenceservices import STOP_ANNOTATION
 from ingressctl.api.kserve.rollout_pins import PREVIOUS_FIELD, STABLE_FIELD
 from ingressctl.core.kinds import KNATIVE_REVISION
+from ingressctl.core.status.route_status import SERVED_ANNOTATION
 from ingressctl.sources.kserve.checks import canary_sizes
 from tests import tiers
 from tests.simulator.comparisons import WRONG
@@ -51,7 +52,7 @@ def test_a_rejected_model_cannot_escape(team):
     team.commit()
     team.cluster.settle()
     assert team.stored["spec"] == team.build()["spec"]
-    assert "annotations" not in team.stored["status"]
+    assert list(team.stored["status"]["annotations"]) == [SERVED_ANNOTATION]
     team.predictor, team.allowed = "v9", {"v1", "v9"}
     team.commit()
     team.run_until(lambda: team.reached == {"v9"}, "a later model is stranded")

@@ -256,9 +256,13 @@ class Pods:
                 pods.is_ready or pods.lacks for pods in current
             )
             is_updated = is_updated and len(current) == size
-            # Old pods go only as far as `maxUnavailable: 25%` allows.
-            missing = size - size // 4 - sum(pods.is_ready for pods in current)
-            self._sets[ref] = kept = [*old[: max(missing, 0) if is_updated else size], *current]
+            # Old pods go only as far as `maxUnavailable` allows, which is 25% by default.
+            allowed = _get_rolling_update(deployment).get("maxUnavailable")
+            is_explicit = isinstance(allowed, int) and allowed > 0
+            missing = size - (allowed if is_explicit else size // 4)
+            missing -= sum(pods.is_ready for pods in current)
+            staying = max(missing, 0) if is_updated or is_explicit else size
+            self._sets[ref] = kept = [*old[:staying], *current]
             for pods in current:
                 self._place(pods)
         for pods in before:
@@ -474,7 +478,11 @@ class Pods:
 
 
 def _has_no_surge(deployment):
-    return deployment["spec"].get("strategy", {}).get("rollingUpdate", {}).get("maxSurge") == 0
+    return _get_rolling_update(deployment).get("maxSurge") == 0
+
+
+def _get_rolling_update(deployment):
+    return deployment["spec"].get("strategy", {}).get("rollingUpdate", {})
 
 
 def _list_called_hosts(graph):

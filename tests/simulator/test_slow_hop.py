@@ -94,3 +94,15 @@ def test_a_host_that_becomes_private_does_not_wait(cluster, desired, monkeypatch
         cluster.apply(replace(desired, has_keys=True, **edit).build()[SERVICE])
         cluster.run(PROMPT_SECONDS)
     assert not is_open(cluster, desired.format_host("m-predictor"))
+
+
+def test_an_edit_that_closes_nothing_waits_for_the_hop(cluster, desired, monkeypatch):
+    set_delays(monkeypatch, hop=5 * hop_gate.MAX_SECONDS)
+    limited = desired.build()[SERVICE]
+    limited["metadata"]["annotations"]["ingressctl.dev/rate-limit"] = "100/second"
+    cluster.apply(limited)
+    for _ in range(40):
+        cluster.run(1)
+        assert is_open(cluster, desired.format_host("m"))
+    assert desired.format_host("m") in cluster.envoy.list_loaded()
+    assert conditions.get_status(cluster.api.objects[SERVICE]["status"], "Ready") == "True"

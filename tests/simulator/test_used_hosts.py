@@ -115,13 +115,29 @@ def test_a_router_whose_update_is_refused_keeps_the_hosts_of_its_earlier_graph()
         assert not has_service(cluster, "m-transformer")
 
 
-@pytest.mark.slow
-def test_a_stalled_graph_does_not_keep_a_tag_that_it_never_named():
+@pytest.mark.parametrize("name", tiers.sample(["m-blue-predictor", "prev-m-predictor"]))
+def test_a_slow_router_keeps_its_backend(name):
+    first, added, removed = REMOVALS[name]
     with Cluster(installations.ISTIO) as cluster:
         cluster.apply(*PREREQUISITES)
-        deploy(cluster, build_service(KNATIVE), build_service(KNATIVE, **CANARY), build_graph())
+        deploy(cluster, build_service(first), build_service(first, **added), build_graph(name))
+        require_answers(cluster)
+        cluster.pods.start_seconds[ROUTER_IMAGE] = 3 * waits.HANDOVER_SECONDS
+        cluster.apply(build_graph("m-predictor"), build_service(first, **removed))
+        cluster.run(3 * waits.HANDOVER_SECONDS + 60)
+        assert not has_service(cluster, name)
+
+
+@pytest.mark.parametrize("callee", tiers.sample(["m-predictor", "other"]))
+def test_a_canary_goes_if_a_router_needs_its_room_or_is_not_known_to_call_it(callee):
+    with Cluster(installations.ISTIO) as cluster:
+        cluster.apply(*PREREQUISITES)
+        deploy(cluster, build_service(STANDARD), build_service(STANDARD, **CANARY), build_graph())
         cluster.pods.start_seconds[ROUTER_IMAGE] = NEVER
-        deploy(cluster, build_graph("m-predictor"), build_service(KNATIVE, **PROMOTED))
-        assert has_service(cluster, "prev-m-predictor")
-        cluster.run(waits.HANDOVER_SECONDS)
-        assert not has_service(cluster, "prev-m-predictor")
+        if callee == "m-predictor":
+            cluster.pods.limit(quota=cluster.pods.count_created())
+        cluster.apply(build_graph(callee), build_service(STANDARD))
+        cluster.run(waits.HANDOVER_SECONDS - 10)
+        assert has_service(cluster, "m-blue-predictor")
+        cluster.run(3 * waits.HANDOVER_SECONDS)
+        assert not has_service(cluster, "m-blue-predictor")

@@ -1,8 +1,8 @@
 """Hold back the route updates that forward a host to the second hop until Envoy has its routes.
 
 The hop responds with 404 to a host that it does not know, and a gateway can load a route object
-sooner than Envoy loads an xDS update. The same update may be adding authentication, so the wait is
-short and ends even if Envoy never responds. An update that removes a public host does not wait.
+sooner than Envoy loads an xDS update. If the same update adds authentication, the wait is short and
+ends even if Envoy never responds. An update that removes a public host does not wait.
 """
 
 from __future__ import annotations
@@ -39,13 +39,14 @@ class HopGate(BackgroundTask):
         if not forwarding:
             self.forget(result.ref)
             return plan
-        now = time.monotonic()
-        remaining = self._deadlines.setdefault(result.ref, now + MAX_SECONDS) - now
-        if remaining <= 0 or not self._is_loading(result.ref):
-            return plan
-        # Neither bulk work nor the backoff of a failed write may keep the host open for longer.
-        self._queue.add_after(result.ref, remaining, Priority.EDIT)
-        return plan.without_routes(forwarding)
+        if result.served.is_protected:
+            now = time.monotonic()
+            remaining = self._deadlines.setdefault(result.ref, now + MAX_SECONDS) - now
+            if remaining <= 0:
+                return plan
+            # Neither bulk work nor the backoff of a failed write may keep the host open for longer.
+            self._queue.add_after(result.ref, remaining, Priority.EDIT)
+        return plan.without_routes(forwarding) if self._is_loading(result.ref) else plan
 
     def forget(self, ref: Ref) -> None:
         """Let the owner's next move to the hop wait again."""

@@ -8,7 +8,7 @@ from ingressctl.api.formats.mappings import get_mapping, list_items
 from ingressctl.api.formats.timestamps import parse_timestamp
 from ingressctl.api.observed_generation import is_outdated
 from ingressctl.api.refs import Raw, kind_of
-from ingressctl.core.kinds import KNATIVE_SERVICE
+from ingressctl.core.kinds import DEPLOYMENT, KNATIVE_SERVICE
 from ingressctl.core.status import conditions
 
 _COMPLETE = "NewReplicaSetAvailable"
@@ -50,6 +50,12 @@ def is_starting(workload: Raw) -> bool:
     if not status.get("conditions") or count_pods(workload):
         return True
     return progressing == "True" and conditions.get_reason(status, "Progressing") != _COMPLETE
+
+
+def has_failed(workload: Raw) -> bool:
+    """Return whether Kubernetes or Knative has given up on the latest update."""
+    name = "Progressing" if kind_of(workload) == DEPLOYMENT else "Ready"
+    return conditions.get_status(get_mapping(workload, "status"), name) == "False"
 
 
 def get_finish_time(workload: Raw) -> datetime | None:

@@ -9,7 +9,7 @@ from typing import Any
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.core.kinds import SERVICE
-from ingressctl.core.results.outcome import Child, Event, Finding, ReconcileFailure
+from ingressctl.core.results.outcome import Child, Event, Finding, Patch, ReconcileFailure
 from ingressctl.core.snapshot import Reader
 
 
@@ -25,6 +25,7 @@ class ComponentsResult:
 
     children: list[Child] = field(default_factory=list)
     deletes: tuple[Ref, ...] = ()
+    patches: list[Patch] = field(default_factory=list)
     serving: tuple[str, ...] = ()
     kept: set[str] = field(default_factory=set)
     stopped: list[Ref] = field(default_factory=list)

@@ -196,6 +196,7 @@ def _build_outcome(scope: ServiceScope, components: ComponentsResult) -> Outcome
     return Outcome(
         children=tuple(components.children),
         deletes=components.deletes,
+        patches=tuple(components.patches),
         serving=components.serving,
         routes=routing.routes,
         provider=provider,

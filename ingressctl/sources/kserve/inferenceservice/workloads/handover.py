@@ -34,6 +34,7 @@ from ingressctl.sources.kserve.inferenceservice.status import workload_status
 from ingressctl.sources.kserve.inferenceservice.workload import COMPONENT_LABEL
 from ingressctl.sources.kserve.inferenceservice.workloads import (
     canary_updates,
+    promotion_room,
     promotions,
     used_backends,
 )
@@ -126,11 +127,23 @@ def _update_removed_canaries(scope: ServiceScope, result: ComponentsResult, now:
             and _is_serving(scope, service.canary_name(canary))
             and _is_promoted(scope, result, canary)
         )
-        statuses.append(
-            (canary if keeps_traffic else replace(canary, trafficPercent=0), keeps_traffic)
-        )
+        weight = _make_room(scope, result, canary, now) if keeps_traffic else 0
+        statuses.append((replace(canary, trafficPercent=weight), keeps_traffic))
     _add_canary_statuses(scope, statuses)
     draft.leaving = tuple(canary for canary, ready in statuses if ready)
+
+
+def _make_room(scope: ServiceScope, result: ComponentsResult, canary: Canary, now: datetime) -> int:
+    """Return a promoted canary's weight, which falls if the predictor needs its room."""
+    # The timer runs only for objects that have left the spec.
+    is_listed = any(item.predictor == canary.predictor for item in scope.service.canaries)
+    is_late = is_listed or used_backends.has_timed_out(scope, now)
+    if PLAN_ANNOTATION in scope.service.annotations or not is_late:
+        return canary.trafficPercent
+    name = scope.service.object_name("predictor")
+    if not used_backends.lacks_room(scope, [scope.get_deployment(name)]):
+        return canary.trafficPercent
+    return promotion_room.exchange(scope, result, canary, _get_target_replicas(scope, result), now)
 
 
 def _outrun_update(scope: ServiceScope, result: ComponentsResult, adopted: Canary) -> Canary:
@@ -160,11 +173,12 @@ def _keep_promoted_canaries(scope: ServiceScope, result: ComponentsResult, now: 
         lowest_weight = 0 if has_plan else canary.trafficPercent
         if current <= lowest_weight or not _is_serving(scope, name):
             continue
-        # A predictor that the plan has shrunk is updated long before it has all its pods.
-        is_edited = _is_updating(scope, result) or (has_plan and _is_replaced(scope, result, name))
+        # A predictor that has shrunk is updated long before it has all its pods.
+        is_edited = not has_plan or _is_updating(scope, result) or _is_replaced(scope, result, name)
         is_promoted = is_edited and _is_promoted(scope, result, canary)
         if is_promoted and not _has_enough_pods(scope, result, now):
-            canary_updates.keep(scope, result, canary, current)
+            weight = _make_room(scope, result, replace(canary, trafficPercent=current), now)
+            canary_updates.keep(scope, result, canary, weight)
 
 
 def _is_updating(scope: ServiceScope, result: ComponentsResult) -> bool:
@@ -281,25 +295,23 @@ def _can_take_over(scope: ServiceScope, result: ComponentsResult, now: datetime)
     if not ready or scope.service.spec.predictor.name not in scope.stored_canaries:
         return ready
     size = _get_target_replicas(scope, result)
-    return _count_updated_pods(scope, result, now) >= (
-        _compute_min_available(size) if used_backends.has_timed_out(scope, now) else size
-    )
+    if used_backends.has_timed_out(scope, now):
+        size = promotion_room.compute_min_available(size)
+    return _count_updated_pods(scope, result, now) >= size
 
 
 def _has_enough_pods(scope: ServiceScope, result: ComponentsResult, now: datetime) -> bool:
     """Return whether the predictor can take the removed canaries' traffic.
 
-    It needs three quarters of its pods, or one after the timeout. Under a plan it needs all, or
-    three quarters after the timeout. There is no wait for one that is stopped or scaled to zero.
+    It needs three quarters of its pods, and under a plan all of them until the timeout. There is no
+    wait for one that is stopped or scaled to zero.
     """
     name = scope.service.object_name("predictor")
     if scope.build_ref(DEPLOYMENT, name) in result.stopped or _stays_at_zero(scope, result):
         return True
     target, is_late = _get_target_replicas(scope, result), used_backends.has_timed_out(scope, now)
-    if PLAN_ANNOTATION in scope.service.annotations:
-        needed = _compute_min_available(target) if is_late else target
-    else:
-        needed = 1 if is_late else _compute_min_available(target)
+    needs_all = PLAN_ANNOTATION in scope.service.annotations and not is_late
+    needed = target if needs_all else promotion_room.compute_min_available(target)
     return _count_updated_pods(scope, result, now) >= needed
 
 
@@ -312,11 +324,6 @@ def _stays_at_zero(scope: ServiceScope, result: ComponentsResult) -> bool:
         return True
     desired = (child.body for child in result.children if child.ref.name == name)
     return any(scaling.get_min_replicas(obj) == 0 for obj in desired)
-
-
-def _compute_min_available(pods: int) -> int:
-    """Return three quarters of `pods`, as in a default rolling update."""
-    return max(pods * 3 // 4, 1)
 
 
 def _count_updated_pods(scope: ServiceScope, result: ComponentsResult, now: datetime) -> int:

@@ -26,7 +26,7 @@ from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, annotations_of, kind_of, labels_of, owner_of, ref_of
 from ingressctl.core import backends, callers, waits
 from ingressctl.core.drift import managed_fields
-from ingressctl.core.kinds import CONFIG_MAP, DEPLOYMENT, INFERENCE_GRAPH, KNATIVE_SERVICE
+from ingressctl.core.kinds import CONFIG_MAP, DEPLOYMENT, INFERENCE_GRAPH, KNATIVE_SERVICE, POD
 from ingressctl.core.results.outcome import Child
 from ingressctl.core.routing import removed_tags
 from ingressctl.core.snapshot import Reader
@@ -34,6 +34,7 @@ from ingressctl.core.status import conditions, stored_routes, workload_progress
 from ingressctl.sources.kserve.inferenceservice.podspec import pods
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
 from ingressctl.sources.kserve.inferenceservice.workload import COMPONENT_LABEL
+from ingressctl.sources.kserve.pods import pod_health
 
 _WORKLOADS = (DEPLOYMENT, KNATIVE_SERVICE)
 
@@ -117,15 +118,40 @@ def _select_used(
         if not caller.is_updating:
             continue
         former = {name for name in stale if stale[name].component in caller.former_components}
-        # An update may never end. Only a declared caller's default addresses wait indefinitely.
-        if is_handover or _is_progressing(caller, scope.reader, now):
+        if is_handover or _is_recent(caller, scope.reader, now) or _can_wait(scope, caller):
             used |= former
         elif caller.is_declared:
             used |= {name for name in former if stale[name].is_default}
     return used.intersection(stale)
 
 
-def _is_progressing(caller: _RunningCaller, reader: Reader, now: datetime) -> bool:
+def _can_wait(scope: ServiceScope, caller: _RunningCaller) -> bool:
+    """Return whether to wait on for an update that may need the stale pods' room, or never end.
+
+    A graph that is not known to have called the service counts only until its update has failed.
+    """
+    if not caller.is_declared and any(map(workload_progress.has_failed, caller.objects)):
+        return False
+    own = _list_workloads(scope.reader.owned(scope.service.owner))
+    return not lacks_room(scope, (*caller.objects, *own))
+
+
+def lacks_room(scope: ServiceScope, workloads: Iterable[Raw]) -> bool:
+    """Return whether a quota or the nodes have no room for a pod of these workloads."""
+    for workload in workloads:
+        name = ref_of(workload).name
+        labels = (
+            {"app": f"isvc.{name}"} if kind_of(workload) == DEPLOYMENT else {keys.SERVICE: name}
+        )
+        health = pod_health.observe(scope.reader.list(POD, scope.service.namespace, labels))
+        refusal = conditions.get_condition(get_mapping(workload, "status"), "ReplicaFailure")
+        shortage = pod_health.find_shortage(health, refusal.get("message") or "")
+        if shortage and shortage.lacks_room:
+            return True
+    return False
+
+
+def _is_recent(caller: _RunningCaller, reader: Reader, now: datetime) -> bool:
     """Return whether a caller has changed within the time that a handover may take."""
     times = (
         *map(managed_fields.get_last_write_time, caller.objects),

@@ -125,7 +125,8 @@ def _can_size(scope: ServiceScope, stored: Progress | None) -> bool:
         return False
     if size and (size.is_stable_stopped or size.is_stable_restarting):
         return False
-    return not (stored and sizes.is_handing_over(scope, stored))
+    candidates = [stored] if stored else map(hand_steps.build_idle, scope.stored_canaries)
+    return not any(sizes.is_handing_over(scope, item) for item in candidates)
 
 
 def _is_tested(scope: ServiceScope, progress: Progress) -> bool:

@@ -116,7 +116,7 @@ class ProcessFlags:
         typer.Option(
             "--mass-change-guard/--no-mass-change-guard",
             help="Require approval before a configuration change, flag change or upgrade removes "
-            "served hosts from many services.",
+            "served hosts or paths.",
         ),
     ] = True
     mass_change_percent: Annotated[
@@ -128,7 +128,7 @@ class ProcessFlags:
             max=100,
             help="Hold a change that removes hosts from more than this share of services.",
         ),
-    ] = 20
+    ] = 0
     mass_change_min_services: Annotated[
         int,
         typer.Option(

@@ -137,8 +137,8 @@ gatewayResource:
   proxyNamespace: envoy-gateway-system
   # -- Labels of Istio's ingress gateway pods. Empty means `istio: ingressgateway`.
   selector: {}
-  # -- The hosts of an Istio Gateway. Empty means the domains in configuration.ingress. Under Argo CD,
-  # use `["*"]`, so that the hosts that the mass-change guard holds stay reachable.
+  # -- The hosts of an Istio Gateway. Empty means the domains in configuration.ingress, and those
+  # that the mass-change guard holds.
   hosts: []
   # -- Additional labels for the Gateways that the chart creates, such as `istio.io/rev`.
   labels: {}
@@ -282,10 +282,10 @@ prometheusCaFile: ""
 
 massChangeGuard:
   # -- Require approval before a configuration change, flag change or upgrade removes served hosts
-  # from many services.
+  # or paths.
   enabled: true
   # -- Hold a change that removes hosts from more than this percentage of services.
-  percent: 20
+  percent: 0
   # -- Never hold a change that removes hosts from fewer services than this.
   minServices: 1
 

@@ -69,3 +69,19 @@ def test_the_webhook_can_listen_at_another_port_of_the_node():
     assert (pod["hostNetwork"], pod["dnsPolicy"]) == (True, "ClusterFirstWithHostNet")
     assert "--webhook-port=10260" in pod["containers"][0]["args"]
     assert "9443" not in str(objects)
+
+
+@pytest.mark.parametrize(
+    ("flags", "is_called"),
+    [
+        ((), True),
+        (("--set=gatewayResource.hosts={*}",), False),
+        (("--set=massChangeGuard.enabled=false",), False),
+    ],
+)
+def test_only_the_gateway_whose_hosts_follow_the_domains_keeps_the_held_ones(flags, is_called):
+    objects = render("--values=values/istio.yaml", *flags)
+    gateways = [obj for obj in objects if obj["kind"] == "Gateway"]
+    called = [obj for obj in gateways if list_called(objects, "gateways", obj, obj)]
+    assert [len(obj["spec"]["servers"]) for obj in called] == [2] * is_called
+    assert not any(list_required(objects, "gateways", obj, obj) for obj in gateways)

@@ -5,9 +5,11 @@ import contextlib
 import gc
 import random
 
-from ingressctl.api.refs import ref_of
+from ingressctl.api.refs import kind_of, ref_of
 from ingressctl.cluster.controller.manager import GC_THRESHOLDS
-from ingressctl.core.snapshot import Snapshot
+from ingressctl.core.kinds import ISTIO_GATEWAY
+from ingressctl.core.snapshot import Reader, Snapshot
+from ingressctl.reconcile.guard import gateway_hosts
 from tests.simulator import comparisons, controller
 from tests.simulator.api import Api
 from tests.simulator.clock import VirtualLoop
@@ -125,7 +127,15 @@ class Cluster:
 
     def apply(self, *manifests):
         for manifest in manifests:
-            self.api.put(manifest)
+            self.api.put(self._admit(manifest))
+
+    def _admit(self, manifest):
+        """The webhook sees each Istio Gateway, as if the chart had created it."""
+        old = self.api.objects.get(ref_of(manifest))
+        if not (old and kind_of(old) == ISTIO_GATEWAY and self.process):
+            return manifest
+        reader = Reader(self.snapshot, self.installation.settings, providers={})
+        return gateway_hosts.keep(manifest, old, reader)
 
     def start(self):
         """Start a controller, unless one is running."""

@@ -5,13 +5,16 @@ from contextlib import contextmanager
 
 import pytest
 
-from ingressctl.api.refs import Ref
+from ingressctl.api.knative import ingresses
+from ingressctl.api.refs import Ref, ref_of
 from ingressctl.reconcile.guard.approval import APPROVAL
 from ingressctl.reconcile.resources import rbac
+from tests import tiers
 from tests.kingress.builders import build
 from tests.simulator import installations
 from tests.simulator.cluster import Cluster
 from tests.simulator.manifests import PREREQUISITES
+from tests.simulator.network import PREDICT
 
 NAMESPACE = "team-a"
 PRIVATE = {"networking.kserve.io/visibility": "cluster-local"}
@@ -163,3 +166,61 @@ def test_a_baseline_without_gateways_holds_nothing():
         cluster.run(30)
         assert not get_held_id(cluster)
         assert answers(cluster, "m-team-a.example.com")
+
+
+@pytest.mark.parametrize("mode", ["Standard", "Knative"])
+@pytest.mark.parametrize("gateway", tiers.sample(["istio", "gateway_api"]))
+def test_a_typo_in_the_path_is_held(gateway, mode):
+    def is_served(prefix):
+        sent = cluster.network.send("example.com", f"/{prefix}/{NAMESPACE}/m{PREDICT}")
+        return {answer.status for answer in sent} == {200}
+
+    old, new = (f"/{name}/{{{{ .Namespace }}}}/{{{{ .Name }}}}" for name in ("serving", "servng"))
+    with start(gateway, build_service("m", mode)) as cluster:
+        configure(cluster, pathTemplate=old)
+        assert is_served("serving")
+        configure(cluster, pathTemplate=new)
+        cluster.crash()
+        cluster.start()
+        cluster.run(30)
+        assert is_served("serving")
+        configure(cluster, get_held_id(cluster), pathTemplate=new)
+        assert (is_served("serving"), is_served("servng")) == (False, True)
+
+
+def test_a_typo_is_held_for_one_of_many_services():
+    others = (build_service(f"k{n}", "Knative") for n in range(5))
+    with start("istio", build_service("m", "Standard"), *others) as cluster:
+        configure(cluster, domainTemplate="{{ .Name }}{{ .Namespace }}.{{ .IngressDomain }}")
+        assert answers(cluster, "m-team-a.example.com")
+
+
+def set_gateway_hosts(cluster, *hosts):
+    gateway, _ = installations.build_istio_gateway(cluster.installation.listeners[0])
+    gateway["spec"]["servers"][0]["hosts"] = list(hosts)
+    cluster.apply(gateway)
+    return cluster.api.objects[ref_of(gateway)]["spec"]["servers"][0]["hosts"]
+
+
+@pytest.mark.parametrize("mode", ["Standard", "Knative"])
+def test_a_gateway_that_follows_the_typo_keeps_the_held_hosts_until_the_approval(mode):
+    with start("istio", build_service("m", mode)) as cluster:
+        set_gateway_hosts(cluster, "*.example.com", "wiki.example.org")
+        assert set_gateway_hosts(cluster, "*.exmaple.com") == ["*.exmaple.com", "*.example.com"]
+        apply(cluster, *cluster.installation.build_domain_config("exmaple.com"))
+        assert answers(cluster, "m-team-a.example.com")
+        configure(cluster, get_held_id(cluster), domain="exmaple.com")
+        assert set_gateway_hosts(cluster, "*.exmaple.com") == ["*.exmaple.com"]
+
+
+@pytest.mark.parametrize(
+    ("gateway", "is_admitted"), [("istio", False), ("istio", True), ("gateway_api", True)]
+)
+def test_a_first_domain_gets_knatives_hosts_if_the_gateway_admits_them(gateway, is_admitted):
+    with start(gateway, build_service("m", "Knative")) as cluster:
+        if not is_admitted:
+            set_gateway_hosts(cluster, "*.example.com")
+        apply(cluster, *cluster.installation.build_domain_config("example.org"))
+        assert answers(cluster, "m-predictor-team-a.example.com")
+        assert answers(cluster, "m-predictor-team-a.example.org") == is_admitted
+        assert all(map(ingresses.is_ready, cluster.api.list_kind(ingresses.KIND)))

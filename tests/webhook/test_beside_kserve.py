@@ -1,11 +1,14 @@
 """Beside KServe, a running replica holds a reverted canary's traffic, and reads the workloads."""
 
+import msgspec
 import pytest_asyncio
 
 from ingressctl.api.formats.merge_patch import apply_merge_patch
 from ingressctl.api.kserve import route_pins
 from ingressctl.api.kserve.route_labels import SERVICE_LABEL
 from ingressctl.core.settings import Settings
+from ingressctl.reconcile.guard.baseline import Baseline, RoutingInputs
+from ingressctl.reconcile.resources import rbac
 from tests.apiserver import replica
 from tests.webhook.harness import running_webhooks, service
 
@@ -63,3 +66,20 @@ async def test_a_share_that_no_caller_reaches_is_refused(beside):
     raised = await beside.review("/validate", build(30), build(10))
     assert ("IC3204" in str(raised), raised["allowed"]) == (True, False)
     assert (await beside.review("/validate", build(0), build(10)))["allowed"]
+
+
+async def test_the_charts_gateway_keeps_the_hosts_of_the_accepted_settings(server, kubeconfig):
+    def build(*hosts):
+        metadata = {"name": "ingressctl", "namespace": "istio-system"}
+        spec = {"servers": [{"port": {"name": "https"}, "hosts": list(hosts)}]}
+        kind = {"apiVersion": "networking.istio.io/v1", "kind": "Gateway"}
+        return {**kind, "metadata": metadata, "spec": spec}
+
+    inputs = RoutingInputs("1", "", "", "", '{"ingressDomain": "old.org"}', {})
+    data = {"default": msgspec.json.encode(Baseline(inputs)).decode(), "other": "invalid"}
+    metadata = {"name": rbac.BASELINE, "namespace": "kserve"}
+    server.put({"apiVersion": "v1", "kind": "ConfigMap", "metadata": metadata, "data": data})
+    async with running_webhooks(kubeconfig, replica.build_config()) as caller:
+        old = build("*.old.org", "*.older.org")
+        kept = await caller.mutate(build("*.new.org"), old, "/mutate-gateway")
+    assert kept == build("*.new.org", "*.old.org")

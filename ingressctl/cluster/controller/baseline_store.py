@@ -11,12 +11,11 @@ from datetime import datetime
 
 import msgspec
 
-from ingressctl.api.refs import Ref
 from ingressctl.cluster.cache.cluster_cache import ClusterCache
 from ingressctl.cluster.client.rest import APPLY_PATCH, RestClient
 from ingressctl.core.drift import managed_fields
-from ingressctl.reconcile.guard.baseline import Baseline
-from ingressctl.reconcile.resources import cache_filter, rbac
+from ingressctl.reconcile.guard.baseline import Baseline, get_ref
+from ingressctl.reconcile.resources import cache_filter
 
 LOG = logging.getLogger("ingressctl.guard")
 
@@ -25,7 +24,7 @@ class BaselineStore:
     """Reads from the cache and writes to the API server."""
 
     def __init__(self, client: RestClient, cache: ClusterCache, key: str) -> None:
-        self.ref = Ref("", "ConfigMap", cache.settings.config_namespace, rbac.BASELINE)
+        self.ref = get_ref(cache.settings)
         self._client = client
         self._cache = cache
         self._key = key

@@ -1,4 +1,4 @@
-"""Hold a change that would remove served hosts from many services until it is approved.
+"""Hold a change that would remove served hosts or paths until it is approved.
 
 A review begins at start-up, on takeover and when the routing inputs change. Every service keeps
 its hosts until all have been reconciled once; the change is then accepted or held. The review
@@ -56,7 +56,7 @@ class GuardOptions(Record):
     """
 
     enabled: bool = True
-    percent: int = 20
+    percent: int = 0
     minimum: int = 1
     installation: str = "default"
     scope: str = ""

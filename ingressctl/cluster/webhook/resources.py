@@ -28,6 +28,7 @@ from ingressctl.core.results.outcome import Event, Finding
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.interface import Source
 from ingressctl.reconcile.admission import decisions, registration
+from ingressctl.reconcile.guard import gateway_hosts
 from ingressctl.reconcile.resources import cache_filter
 
 MAX_LISTED_FINDINGS = 10
@@ -85,6 +86,11 @@ class ResourceWebhooks:
             return AdmissionResponse()
         stored = decisions.hold_traffic(obj, old, self._read_cache())
         return AdmissionResponse(patch=tuple(json_patch.diff(obj, stored)))
+
+    async def mutate_gateway(self, request: AdmissionRequest) -> AdmissionResponse:
+        """Keep an update of the chart's Istio Gateway from dropping the hosts of a hold."""
+        stored = gateway_hosts.keep(request.obj, request.old or {}, self._read_cache())
+        return AdmissionResponse(patch=tuple(json_patch.diff(request.obj, stored)))
 
     async def mutate_rollout(self, request: AdmissionRequest) -> AdmissionResponse:
         """Keep the fields of a hold on KServe's next revision, until they can go."""

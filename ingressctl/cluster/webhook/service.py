@@ -104,6 +104,7 @@ class AdmissionService:
         )
         webhooks: dict[str, Webhook] = {
             "/mutate": resources.mutate,
+            "/mutate-gateway": resources.mutate_gateway,
             "/validate": resources.validate,
         }
         if config.settings.controller.shares_admission:

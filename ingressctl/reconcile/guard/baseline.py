@@ -6,6 +6,7 @@ import hashlib
 import json
 import re
 from collections.abc import Mapping
+from contextlib import suppress
 
 import msgspec
 
@@ -17,7 +18,7 @@ from ingressctl.core.compat.differences import Compat, UnknownSwitchError
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Snapshot
 from ingressctl.core.values import Value
-from ingressctl.reconcile.resources import cache_filter
+from ingressctl.reconcile.resources import cache_filter, rbac
 
 _KNATIVE_CONFIG_MAPS = ("config-domain", "config-network")
 _GATEWAY_CONFIG_MAPS = ("config-istio", "config-gateway", "config-contour")
@@ -126,6 +127,20 @@ class Baseline(Value, frozen=True):
         """Identify the change from this baseline to `target`."""
         text = msgspec.json.encode((self.revision, self.inputs, target), order="sorted")
         return hashlib.sha256(text).hexdigest()[:16]
+
+
+def get_ref(settings: Settings) -> Ref:
+    """Return the ConfigMap that has each installation's baseline."""
+    return Ref("", "ConfigMap", settings.config_namespace, rbac.BASELINE)
+
+
+def read_stored(snapshot: Snapshot, settings: Settings) -> dict[str, Baseline]:
+    """Return the valid baselines by installation. A controller logs its own invalid one."""
+    found = {}
+    for installation, text in _read_data(snapshot.get(get_ref(settings)) or {}).items():
+        with suppress(msgspec.DecodeError):
+            found[installation] = msgspec.json.decode(text, type=Baseline)
+    return found
 
 
 def list_config_maps(settings: Settings) -> tuple[Ref, ...]:

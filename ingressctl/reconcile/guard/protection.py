@@ -40,6 +40,7 @@ from ingressctl.reconcile.guard import (
     addresses,
     gateways,
     hosts,
+    paths,
     provisional,
     provisional_rules,
     recovery,
@@ -203,6 +204,8 @@ class Protector:
         moved = addresses.find_lost_hosts(obj, old, new, reader)
         if self._before is not None and recovery.is_pending(obj, new.outcome):
             moved |= addresses.predict_lost_hosts(obj, self._before, self._current, reader)
+        if self._before is not None:
+            moved |= paths.find_lost_hosts(obj, self._before, self._current)
         return moved
 
     def _loses_local_gateway(self, obj: Raw) -> bool:

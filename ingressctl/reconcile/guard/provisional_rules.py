@@ -1,7 +1,7 @@
 """Add the new hosts of a held change to the KIngress of a Knative Route.
 
 A KIngress is ready only if all its hosts answer, and rollouts wait for that. So unlike the routes
-in `provisional`, it gets no host that may fail.
+in `provisional`, it gets no host that may fail: one in a new domain needs a gateway that admits it.
 """
 
 from __future__ import annotations
@@ -13,18 +13,22 @@ from itertools import pairwise
 from ingressctl.api.formats.mappings import list_items
 from ingressctl.api.knative import ingresses
 from ingressctl.api.records import replace
-from ingressctl.api.refs import Raw, ref_of
+from ingressctl.api.refs import Raw, Ref, ref_of
+from ingressctl.core.kinds import GATEWAY
 from ingressctl.core.passes import tenancy
 from ingressctl.core.results.outcome import Child, Outcome
+from ingressctl.core.routing import knative_gateways
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.interface import Reconcile
+from ingressctl.core.table import host_matches
 from ingressctl.extensions.kingress import classes
+from ingressctl.providers.istio import gateways as istio_gateways
 
 
 def find_renames(
     old: Outcome, new: Outcome, domains: tuple[str, ...], reader: Reader
 ) -> dict[str, str]:
-    """Return the new name of each public host, if it is free and in one of `domains`."""
+    """Return the new name of each public host, if it is free and will answer, as in `domains`."""
     before, after = _find_kingress(old), _find_kingress(new)
     if before is None or after is None or before.body["spec"].get("tls"):
         return {}  # a new host would have no certificate
@@ -32,7 +36,8 @@ def find_renames(
     return {
         host: name
         for local, host in _list_public_hosts(before.body).items()
-        if (name := renamed.get(local, host)) != host and name.endswith(domains)
+        if (name := renamed.get(local, host)) != host
+        if name.endswith(domains) or _is_admitted(name, before.body, reader)
         if _is_free(name, before.body, reader)
     }
 
@@ -60,6 +65,28 @@ def _list_public_hosts(kingress: Raw) -> dict[str, str]:
     """Return the public host of each tag by its cluster-local one, whose rule comes first."""
     pairs = pairwise(ingresses.parse_rules(kingress))
     return {local.hosts[0]: rule.hosts[0] for local, rule in pairs if not rule.is_local}
+
+
+def _is_admitted(host: str, kingress: Raw, reader: Reader) -> bool:
+    """Return whether the stored gateways evidently serve a host. Other layers serve every host."""
+    ingress_class, namespace = ingresses.get_class(kingress), ref_of(kingress).namespace
+    public = knative_gateways.find_for_class(ingress_class, reader).public
+    if ingress_class == knative_gateways.ISTIO_CLASS:
+        found = (istio_gateways.find(name, reader) or {} for name, _ in public)
+        return all(
+            any(server.can_bind(host, namespace) for server in istio_gateways.list_servers(gateway))
+            for gateway in found
+        )
+    if ingress_class == knative_gateways.GATEWAY_API_CLASS:
+        found = (reader.get(Ref(*GATEWAY, *name.partition("/")[::2])) or {} for name, _ in public)
+        return all(
+            any(
+                item.get("protocol") == "HTTP" and host_matches(item.get("hostname") or "*", host)
+                for item in list_items(gateway.get("spec"), "listeners")
+            )
+            for gateway in found
+        )
+    return True
 
 
 def _is_free(host: str, kingress: Raw, reader: Reader) -> bool:

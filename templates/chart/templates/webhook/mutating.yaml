@@ -1,7 +1,8 @@
 {{- $isEnabled := include "ingressctl.webhook.enabled" . }}
 {{- $isBeside := eq .Values.beside "kserve" }}
 {{- $holdsTraffic := and $isBeside .Values.knative.enabled }}
-{{- if and $isEnabled (or (not $isBeside) $holdsTraffic .Values.knativeServing.enabled) }}
+{{- $holdsHosts := and (include "ingressctl.gatewayResource.has" (list . "istio")) (not .Values.gatewayResource.hosts) .Values.massChangeGuard.enabled }}
+{{- if and $isEnabled (or (not $isBeside) $holdsTraffic $holdsHosts .Values.knativeServing.enabled) }}
 apiVersion: admissionregistration.k8s.io/v1
 kind: MutatingWebhookConfiguration
 metadata:
@@ -32,6 +33,15 @@ webhooks:
   # KServe applies Knative's defaults with a dry run, so only its real update shows a new template.
   - name: not-dry-run
     expression: "!has(request.dryRun) || !request.dryRun"
+{{- end }}
+{{- if $holdsHosts }}
+# Keeps the hosts that the mass-change guard holds on a Gateway that was rendered without a cluster.
+{{ include "ingressctl.webhook.entry" (dict "root" . "name" "held-hosts" "path" "/mutate-gateway" "optional" true "namespaces" (list (include "ingressctl.gatewayNamespace" .))) }}
+  rules:
+  - {apiGroups: [networking.istio.io], apiVersions: [v1], resources: [gateways], operations: [UPDATE]}
+  matchConditions:
+  - name: is-own-gateway
+    expression: object.metadata.name == '{{ include "ingressctl.gatewayResource.name" . }}'
 {{- end }}
 {{- if has "workloads" .Values.write }}
 {{- range $source, $label := (include "ingressctl.webhook.registry" . | fromYaml).podLabels }}

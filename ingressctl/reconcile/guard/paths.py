@@ -1,0 +1,36 @@
+"""Find the URL that a change of `pathTemplate` takes from a service, although its host stays."""
+
+from __future__ import annotations
+
+from urllib.parse import urlsplit
+
+from ingressctl.api.kserve.configmaps import ConfigError
+from ingressctl.api.refs import Raw, ref_of
+from ingressctl.core import naming
+from ingressctl.core.control_annotations import is_paused
+from ingressctl.core.snapshot import Reader
+from ingressctl.reconcile.guard import hosts
+from ingressctl.reconcile.guard.replay import Replay
+from ingressctl.sources.kserve.common import configuration
+
+
+def find_lost_hosts(obj: Raw, before: Replay, after: Replay) -> frozenset[str]:
+    """Return the host of the reported URL, if only the settings of `before` give it its path."""
+    path = urlsplit(hosts.read_reported_url(obj)).path.rstrip("/")
+    try:
+        is_lost = bool(path) and _render(obj, before) == path != _render(obj, after)
+    except (ConfigError, naming.InvalidNameError):  # the routes stay as they are
+        return frozenset()
+    return hosts.read_reported_host(obj) if is_lost and not is_paused(obj) else frozenset()
+
+
+def _render(obj: Raw, view: Replay) -> str:
+    try:
+        template = configuration.load_ingress(
+            Reader(view, view.settings, providers={})
+        ).pathTemplate
+    finally:
+        view.forget_derived_values()
+    ref = ref_of(obj)
+    path = template and naming.render_path(template, name=ref.name, namespace=ref.namespace)
+    return path and naming.normalize_path(path).rstrip("/")

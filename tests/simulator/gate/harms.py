@@ -182,7 +182,7 @@ def _publishes_graph(call, before, after):
     """The owner labels the graph as exposed, so that anyone may call its models through it."""
     new = after.repository.main
     is_opened = after.responses[call].anonymous.share > before.responses[call].anonymous.share
-    return new.is_graph_exposed and call in new.list_graph_calls() and is_opened
+    return new.is_graph_exposed and call.host == new.format_host("g") and is_opened
 
 
 EXCEPTIONS = {

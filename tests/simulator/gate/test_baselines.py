@@ -5,6 +5,7 @@ from random import Random
 
 import pytest
 
+from ingressctl.finding_codes import codes
 from tests import tiers
 from tests.cli.conftest import alone  # noqa: F401
 from tests.simulator import installations
@@ -40,11 +41,13 @@ def dump(repository, seed):
 
 
 def list_introduced(new, baseline):
-    report = json.loads(measurement.run_gate(new, baseline, "-o", "json").out)
+    """Return the new warnings and errors, apart from what a gateway reported in the past."""
+    flags = ("--knative-serving", "-o", "json")  # no Deployment in the dump shows the controller
+    report = json.loads(measurement.run_gate(new, baseline, *flags).out)
     return {
         (item["code"], item["level"], item["objects"][0]["name"])
         for item in report["introduced"]
-        if item["level"] != "info"
+        if item["level"] != "info" and item["code"] != codes.ROUTE_FAILED_AT_GATEWAY
     }
 
 

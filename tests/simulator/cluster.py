@@ -127,9 +127,9 @@ class Cluster:
 
     def apply(self, *manifests):
         for manifest in manifests:
-            self.api.put(self._admit(manifest))
+            self.api.put(self._keep_hosts(manifest))
 
-    def _admit(self, manifest):
+    def _keep_hosts(self, manifest):
         """The webhook sees each Istio Gateway, as if the chart had created it."""
         old = self.api.objects.get(ref_of(manifest))
         if not (old and kind_of(old) == ISTIO_GATEWAY and self.process):

@@ -3,8 +3,8 @@
 from dataclasses import dataclass, replace
 from random import Random
 
-from ingressctl.api.refs import Kind, ref_of
-from ingressctl.core.kinds import CONFIG_MAP, DEPLOYMENT
+from ingressctl.api.refs import Kind, kind_of, labels_of, ref_of
+from ingressctl.core.kinds import CONFIG_MAP
 from tests.apiserver import backups
 from tests.simulator import installations, steps
 from tests.simulator.cluster import Cluster
@@ -116,6 +116,12 @@ class GapRun(Run):
         self.invariants.end_restore()
 
 
+def _is_late(obj, last):
+    """Routers come with their ConfigMap, since no kubelet would start their pods without it."""
+    is_router = "serving.kserve.io/inferencegraph" in labels_of(obj)
+    return kind_of(obj) == last or (is_router and last == CONFIG_MAP)
+
+
 def restore(cluster: Cluster, namespace, *, last):
     """Delete a namespace's objects, and create them as Velero does, with one kind much later."""
     api = cluster.api
@@ -126,13 +132,11 @@ def restore(cluster: Cluster, namespace, *, last):
         api.remove(ref_of(obj))
     cluster.run(installations.SETTLE_SECONDS * 2)
     cluster.start()
-    # No kubelet starts a router before its ConfigMap exists.
-    late = {last, DEPLOYMENT} if last == CONFIG_MAP else {last}
     for is_late in (False, True):
         for obj in sorted(saved, key=backups.rank):
             ref = ref_of(obj)
             is_derived = ref.kind in ("Pod", "EndpointSlice")
-            if (ref.group_kind in late) == is_late and not (is_derived or cluster.get(obj)):
+            if _is_late(obj, last) == is_late and not (is_derived or cluster.get(obj)):
                 api.put(backups.strip(obj), "velero-server")
                 api.set_managers(backups.key_of(obj), managers[ref])
         cluster.run(_PAUSE_SECONDS)

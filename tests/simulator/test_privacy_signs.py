@@ -234,8 +234,15 @@ def test_a_middleware_closes_a_host_unless_its_name_is_harmless():
 
 @pytest.mark.parametrize("setup", ["alone", "beside"])
 @pytest.mark.parametrize("mode", MODES)
-def test_a_request_for_a_private_address_withholds_only_a_new_host(mode, setup):
-    internal = {"alb.ingress.kubernetes.io/scheme": "internal"}
+@pytest.mark.parametrize(
+    "internal",
+    [
+        {"alb.ingress.kubernetes.io/scheme": "internal"},
+        {"kubernetes.io/ingress.class": "gce-internal"},
+    ],
+    ids=["scheme", "class"],
+)
+def test_a_request_for_a_private_address_withholds_only_a_new_host(internal, mode, setup):
     waived = {**internal, WAIVE_INGRESS_PROTECTION: "true"}
     with start(build_service(mode), setup=setup) as cluster:
         deploy(cluster, build_service(mode, {"annotations": internal}))

@@ -106,8 +106,9 @@ def list_protective(annotations: Mapping[str, object]) -> list[str]:
 
 
 def list_internal(annotations: Mapping[str, object]) -> list[str]:
-    """Return the keys that ask for a private address. `list_doubtful` includes them."""
-    keys = filter(is_controller_key, map(str, annotations))
+    """Return the keys that ask for a private address, also by a class such as `gce-internal`."""
+    names = map(str, annotations)
+    keys = (key for key in names if is_controller_key(key) or key == INGRESS_CLASS_ANNOTATION)
     return sorted(key for key in keys if _classify(key, annotations) == "internal")
 
 

@@ -20,7 +20,14 @@ from ingressctl.api.kserve.inferenceservices import (
     KNATIVE_VISIBILITY,
     KSERVE_VISIBILITY,
 )
-from ingressctl.api.refs import MAPPINGS, Raw, format_annotation_path, kind_of, ref_of
+from ingressctl.api.refs import (
+    INGRESS_CLASS_ANNOTATION,
+    MAPPINGS,
+    Raw,
+    format_annotation_path,
+    kind_of,
+    ref_of,
+)
 from ingressctl.api.switches import Switch
 from ingressctl.core.access import controller_annotations
 from ingressctl.core.kinds import INFERENCE_GRAPH, INFERENCE_SERVICE
@@ -130,10 +137,10 @@ def _may_have_sign(holders: Iterable[object]) -> bool:
 
 @lru_cache(maxsize=4096)
 def _may_be_sign(key: object) -> bool:
-    is_authentication = (
-        key == inferenceservices.OPENSHIFT_AUTH_ANNOTATION
-        or controller_annotations.is_controller_key(str(key))
-    )
+    is_authentication = key in (
+        inferenceservices.OPENSHIFT_AUTH_ANNOTATION,
+        INGRESS_CLASS_ANNOTATION,
+    ) or controller_annotations.is_controller_key(str(key))
     return is_authentication or visibility_mistakes.is_candidate(key)
 
 

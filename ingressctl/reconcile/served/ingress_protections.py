@@ -147,6 +147,9 @@ def _list_ignored(
     controller = read.find_controller(ingress, reader) if ingress else None
     protective = controller_annotations.list_protective(annotations)
     doubtful = controller_annotations.list_doubtful(annotations, controller)
+    internal = controller_annotations.list_internal(annotations)
+    if ingress is None:  # the class of a stored Ingress holds back no move
+        doubtful = sorted({*doubtful, *internal})
     waived = _list_waived(served.obj, [*protective, *doubtful], reader)
     verdicts = {
         key: _is_enforced(key, served, ingress, reader)
@@ -155,7 +158,6 @@ def _list_ignored(
     }
     certain = [key for key in verdicts if key in protective and verdicts[key] is False]
     others = [key for key in verdicts if not verdicts[key] and key not in certain]
-    internal = controller_annotations.list_internal(annotations)
     return certain, others, any(verdicts.get(key) is False for key in internal)
 
 

@@ -4,6 +4,7 @@ import pytest
 
 from tests.cli.repository.files import obj
 from tests.cli.test_check_verdict import (  # noqa: F401
+    GRAPH,
     OPEN_ROUTE,
     PRIVATE,
     _in_empty_folder,
@@ -12,6 +13,7 @@ from tests.cli.test_check_verdict import (  # noqa: F401
 )
 
 FLAGS = ("--setup=ingressctl", "--provider=istio")
+PRIVATE_GRAPH = GRAPH | {"metadata": GRAPH["metadata"] | {"labels": PRIVATE}}
 
 
 def build_client(namespace):
@@ -24,7 +26,8 @@ def build_client(namespace):
 def admit(*namespaces):
     labels = ({"kubernetes.io/metadata.name": name} for name in namespaces)
     rules = [{"from": [{"namespaceSelector": {"matchLabels": item}}]} for item in labels]
-    spec = {"podSelector": {}, "ingress": rules}
+    pods = {"matchLabels": {"serving.kserve.io/inferenceservice": "m"}}
+    spec = {"podSelector": pods, "ingress": rules}
     return obj("networking.k8s.io/v1", "NetworkPolicy", "clients", "team-a", spec=spec)
 
 
@@ -43,8 +46,17 @@ def require_token(host):
         ([build_client("shop")], admit("shop"), 0),
         ([build_client("billing")], admit("shop"), 1),
         ([], admit(), 1),
+        ([PRIVATE_GRAPH], admit("shop"), 1),
+        ([PRIVATE_GRAPH], admit("team-a"), 0),
     ],
-    ids=["unknown callers", "admitted caller", "blocked caller", "no caller at all"],
+    ids=[
+        "unknown callers",
+        "admitted caller",
+        "blocked caller",
+        "no caller",
+        "blocked graph",
+        "admitted graph",
+    ],
 )
 def test_a_network_policy_for_a_private_model(clients, policy, code):
     deployed = [service(labels=PRIVATE), *clients]

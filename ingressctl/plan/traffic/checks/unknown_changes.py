@@ -3,14 +3,17 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 
+from ingressctl.api import calls
 from ingressctl.api.formats.mappings import get_list, get_text
-from ingressctl.api.refs import Ref, controller_of, labels_of
+from ingressctl.api.kserve import route_labels
+from ingressctl.api.refs import Ref, controller_of, labels_of, ref_of
 from ingressctl.core import backends
-from ingressctl.core.kinds import SERVICE
+from ingressctl.core.kinds import INFERENCE_GRAPH, SERVICE
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.routing.network_policies import Pods
+from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.checks import get_spec
 from ingressctl.finding_codes import codes
 from ingressctl.plan.explain.checks import outages
@@ -77,22 +80,39 @@ def _is_of_other_application(ref: Ref, state: RoutingState) -> bool:
 
 
 def _iter_blocked_callers(service: Ref, state: RoutingState) -> Iterator[tuple[Ref, Finding]]:
-    """Yield the users' workloads that name a Service's host, but that may not connect to it."""
+    """Yield the callers of a Service that the files show, but that may not connect to it."""
     reader = state.reader
     servers = connection_ends.list_servers(service, cluster_dns.HTTP_PORT, reader)
+    for caller, labels in (*_iter_routers(service, reader), *_iter_applications(service, reader)):
+        pods = Pods(caller.namespace, labels, has_all_labels=True)
+        client = connection_ends.Client(str(caller), pods)
+        outage = outages.check_servers(client, servers, service, reader)
+        if outage and outage.is_certain:
+            yield caller, outage.finding
+
+
+def _iter_routers(service: Ref, reader: Reader) -> Iterator[tuple[Ref, Mapping[str, str]]]:
+    """Yield the graphs that call a Service or its model's address, with their pods' labels."""
+    model = backends.identify(service, reader)
+    for graph in reader.list(INFERENCE_GRAPH) if model else ():
+        called = (backends.identify_call(call, reader) for call in calls.list_calls(graph))
+        if any(item and model and item.owner == model.owner for item in called):
+            ref = ref_of(graph)
+            own = {route_labels.BY_KIND[INFERENCE_GRAPH]: ref.name}
+            templates = pod_templates.find(own, reader, ref.namespace)
+            yield ref, templates[0].labels if templates else {**labels_of(graph), **own}
+
+
+def _iter_applications(service: Ref, reader: Reader) -> Iterator[tuple[Ref, Mapping[str, str]]]:
+    """Yield the users' workloads that name a Service's host, with their pods' labels."""
     for template in pod_templates.list_templates(reader):
         workload = reader.get(template.ref)
         if workload is None or controller_of(workload):
             continue
         is_near = template.ref.namespace == service.namespace
         host = service.name if is_near else f"{service.name}.{service.namespace}"
-        if not re.search(rf"['/= ]{re.escape(host)}(?![\w-])", str(get_spec(workload))):
-            continue
-        pods = Pods(template.ref.namespace, template.labels, has_all_labels=True)
-        client = connection_ends.Client(str(template.ref), pods)
-        outage = outages.check_servers(client, servers, service, reader)
-        if outage and outage.is_certain:
-            yield template.ref, outage.finding
+        if re.search(rf"['/= ]{re.escape(host)}(?![\w-])", str(get_spec(workload))):
+            yield template.ref, template.labels
 
 
 def _is_open_to_clients(policy: Ref, state: RoutingState) -> bool:

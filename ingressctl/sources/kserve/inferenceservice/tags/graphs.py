@@ -192,6 +192,8 @@ def _check_address(step: TaggedStep, reader: Reader) -> str:
         if called.component == "transformer":
             if transformers.does_deployment_forward(service, reader):
                 return ""
+            if service.spec.transformer is None:  # it is being removed
+                return _AWAIT_TRANSFORMER
             return transformers.describe_remedy(service, mode, reader) or _AWAIT_TRANSFORMER
         if called.component == "predictor" and delivery.is_split(
             service, called, step.call, reader

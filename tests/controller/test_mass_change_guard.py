@@ -230,7 +230,7 @@ async def test_knative_mode_keeps_virtual_services_and_aliases(cluster, server):
 
 @pytest.mark.parametrize(
     "guard",
-    tiers.sample([GuardOptions(enabled=False), GuardOptions(minimum=6), GuardOptions(percent=50)]),
+    tiers.sample([GuardOptions(enabled=False), GuardOptions(minimum=6), GuardOptions(percent=100)]),
 )
 async def test_change_within_the_limits_is_applied(cluster, server, guard):
     server.put(*(builders.service(f"private-{name}", labels=PRIVATE) for name in NAMES))

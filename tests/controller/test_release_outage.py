@@ -4,14 +4,21 @@ import pytest
 
 from ingressctl.api.kserve import route_pins
 from ingressctl.api.refs import owner_of
+from ingressctl.cluster.rollouts import release_hook
 from tests.apiserver import builders
-from tests.controller.test_release_pins import CONFIGURATION, KSERVICE, ROUTE, cluster  # noqa: F401
+from tests.controller.pinned_objects import CONFIGURATION, KSERVICE, ROUTE, Cluster
 
 pytestmark = pytest.mark.asyncio
 
 STABLE, CANARY = ({"name": name, "port": 80} for name in ("iris-predictor", "iris-blue-predictor"))
 SPLIT = {"backendRefs": [STABLE | {"weight": 70}, CANARY | {"weight": 30}]}
 TAG = {"matches": [{"headers": [{"name": "tag", "value": "blue"}]}], "backendRefs": [CANARY]}
+
+
+@pytest.fixture
+def cluster(server, kubeconfig, monkeypatch):
+    monkeypatch.setattr(release_hook, "POLL_SECONDS", 0.01)
+    return Cluster(server, kubeconfig)
 
 
 def put_split_service(server, ready_pods):
@@ -32,13 +39,13 @@ def put_split_service(server, ready_pods):
     ("ready_pods", "code", "rules"),
     [(1, 0, [{"backendRefs": [STABLE | {"weight": 100}]}]), (0, 2, [TAG, SPLIT])],
 )
-async def test_a_ready_predictor_gets_the_share_of_its_canaries(cluster, ready_pods, code, rules):  # noqa: F811
+async def test_a_ready_predictor_gets_the_share_of_its_canaries(cluster, ready_pods, code, rules):
     put_split_service(cluster.server, ready_pods)
     assert (await cluster.run("release-rollouts", "--outage")).code == code
     assert cluster.server.get("HTTPRoute", "iris-predictor")["spec"]["rules"] == rules
 
 
-async def test_the_webhooks_and_the_pins_are_removed(cluster):  # noqa: F811
+async def test_the_webhooks_and_the_pins_are_removed(cluster):
     cluster.add_configuration("release", "rollouts")
     cluster.store("Succeeded", predictor=2)
     assert (await cluster.run("release-rollouts")).code == 2
@@ -47,7 +54,7 @@ async def test_the_webhooks_and_the_pins_are_removed(cluster):  # noqa: F811
     assert not cluster.server.get(CONFIGURATION, "release", "")
 
 
-async def test_a_fix_that_kserve_has_promoted_since_keeps_its_traffic(cluster):  # noqa: F811
+async def test_a_fix_that_kserve_has_promoted_since_keeps_its_traffic(cluster):
     cluster.store("Succeeded", predictor=3)
     mark = {"metadata": {"annotations": {route_pins.REDUNDANT_ANNOTATION: "true"}}}
     cluster.server.patch(KSERVICE, "m-predictor", mark)

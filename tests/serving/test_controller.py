@@ -9,6 +9,7 @@ from aiohttp import web
 
 from ingressctl.cluster.controller.manager_config import list_watches
 from ingressctl.core.status import conditions
+from ingressctl.reconcile.resources import rbac
 from tests import tiers
 from tests.apiserver import builders
 from tests.apiserver.replica import eventually
@@ -247,7 +248,8 @@ async def test_an_inference_service_waits_for_kserves_configuration(cluster, cap
     )
     async with cluster.run():
         await eventually("waiting", lambda: "waiting for the configuration" in caplog.text)
-        assert await cluster.settle() == 0
+        await cluster.settle()
+        assert {write.name for write in server.written} <= {rbac.BASELINE}
         server.put(builders.config(enableGatewayApi=False))
         await eventually(
             "Ready",

@@ -193,9 +193,10 @@ def test_no_refusal_names_a_private_tag(caller, gateway):
             text = json.dumps([obj.get("spec") for obj in cluster.api.objects.values()])
             return set(re.findall(r"-m-predictor\S* for (latest|prev)\b", text))
 
-        assert list_named_tags() == {"latest", "prev"}
+        refused = set() if "graph_timeout" in caller else {"latest", "prev"}  # a router forwards it
+        assert list_named_tags() == refused
         patch(cluster, PRIVATE_TAG, labels={KNATIVE_LABEL: "cluster-local"})
-        assert list_named_tags() == {"prev"}
+        assert list_named_tags() == refused - {"latest"}
 
 
 @pytest.mark.slow

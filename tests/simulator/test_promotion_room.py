@@ -6,7 +6,9 @@ import pytest
 
 from tests import tiers
 from tests.simulator.admitted_edits import build_canary, build_model, build_service
-from tests.simulator.test_guarded_gateways import start
+from tests.simulator.cluster import Cluster
+from tests.simulator.installations import ISTIO
+from tests.simulator.manifests import PREREQUISITES
 
 HOST = "m-team-a.example.com"
 
@@ -40,7 +42,9 @@ def count_carrying(cluster):
     ),
 )
 def test_the_traffic_follows_the_pods(room, size, spare, percent, rest):
-    with start("istio", build("v1", size)) as cluster:
+    with Cluster(ISTIO, 1) as cluster:
+        cluster.apply(*PREREQUISITES, build("v1", size))
+        cluster.settle()
         cluster.pods.limit(**{room: size + spare})
         cluster.apply(build("v1", size, build_canary("v2", percent)))
         cluster.run(2400)

@@ -19,14 +19,22 @@ from tests.simulator.admitted_edits import (
     find_consent,
     start,
 )
-from tests.simulator.comparisons import COMPARE, WRONG
+from tests.simulator.harmful_edits import (
+    AT_8080,
+    BAD,
+    BLUE,
+    BY_NAME,
+    CHECKED,
+    GREEN,
+    HARMS,
+    SLOW,
+    TRANSFORMER,
+    V1,
+    V2,
+)
 from tests.simulator.manifests import PREREQUISITES
 
-SLOW = {"steps": [{"weight": 10, "pause": "1h"}, {"weight": 100}]}
-CHECKED = {"steps": [{"weight": 10, "pause": "10s"}, {"weight": 100}], "compare": COMPARE}
 LAST_APPLIED = "kubectl.kubernetes.io/last-applied-configuration"
-BAD = f"v2{WRONG}"
-TRANSFORMER = {"containers": [{"name": "kserve-container", "image": "example/transformer:1"}]}
 GRAPH = build(
     "serving.kserve.io/v1alpha1",
     "InferenceGraph",
@@ -36,55 +44,7 @@ GRAPH = build(
 )
 
 
-V1, V2 = build_model("v1"), build_model("v2")
-BLUE, GREEN = build_model("v1", name="blue"), build_model("v2", name="green")
-AT_8080 = build_model("v1", ("http", 8080))
-BY_NAME = build_canary("v2", 100, name="green")
-
 # Each row: whether KServe runs the workloads, the stored spec, the edited one, and the harm.
-HARMS = {
-    "a model in place under a plan": (
-        False,
-        build_service(V1, SLOW),
-        build_service(V2, SLOW),
-        "IC7210",
-    ),
-    "the same beside KServe": (True, build_service(V1, SLOW), build_service(V2, SLOW), "IC7210"),
-    "a model in place of the plan": (False, build_service(V1, SLOW), build_service(V2), "IC7210"),
-    "a model with a new plan": (False, build_service(V1), build_service(V2, SLOW), "IC7210"),
-    "a Knative-mode model in place of the plan": (
-        False,
-        build_service(V1, SLOW, "Knative"),
-        build_service(V2, None, "Knative"),
-        "IC7210",
-    ),
-    "a rename": (True, build_service(BLUE), build_service(GREEN), "IC7401"),
-    "a first name": (True, build_service(V1), build_service(GREEN), "IC7401"),
-    "a promotion by name behind a transformer": (
-        True,
-        build_service(BLUE, canary=BY_NAME, transformer=TRANSFORMER),
-        build_service(GREEN, transformer=TRANSFORMER),
-        "IC7404",
-    ),
-    "a port's number and name": (
-        False,
-        build_service(AT_8080),
-        build_service(build_model("v1", ("web", 9000))),
-        "IC7292",
-    ),
-    "a port beside KServe": (
-        True,
-        build_service(AT_8080),
-        build_service(build_model("v1", ("http", 9000))),
-        "IC7292",
-    ),
-    "the port of a canary that has traffic": (
-        True,
-        build_service(V1, canary=build_canary("v2", 20)),
-        build_service(V1, canary=build_canary("v2", 20, ("http", 9000))),
-        "IC7292",
-    ),
-}
 
 
 @pytest.mark.parametrize("harm", HARMS)

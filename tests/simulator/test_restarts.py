@@ -58,7 +58,10 @@ def get_shutdown(templates):
 @in_both_modes
 def test_route_annotations_replace_no_pod_but_others_do(cluster, desired):
     desired = replace(desired, graph_timeout=1)
-    before = deploy(cluster, desired)
+    untagged = deploy(cluster, desired)
+    before = deploy(cluster, desired, {TAG_ANNOTATION: "true"})
+    changed = [ref.name for ref in before if before[ref] != untagged.get(ref)]
+    assert [name.partition("-")[0] for name in changed] == [GRAPH.name]  # it forwards the header
     assert deploy(cluster, desired, ROUTE_ANNOTATIONS) == before
     for call in replace(desired, has_tags=True).list_calls():
         assert {answer.status for answer in cluster.network.send(call.host)} == {200}

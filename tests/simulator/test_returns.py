@@ -7,9 +7,10 @@ from ingressctl.core.source.canary_edits import CanaryError, Request
 from ingressctl.sources.kserve.canary_edits import actions
 from tests.simulator.admitted_edits import Team, build_canary, build_model, build_service, start
 from tests.simulator.gitops.history import LOAD_SECONDS, Platform
-from tests.simulator.kserve.test_reverts import HOST
+from tests.simulator.harmful_edits import BAD, CHECKED, HARMS, SLOW, V1, V2
 from tests.simulator.manifests import PREREQUISITES
-from tests.simulator.test_refusals import BAD, CHECKED, HARMS, SLOW, V1, V2
+
+HOST = "m-team-a.example.com"
 
 QUICK = {"steps": [{"weight": 30, "pause": "10s"}, {"weight": 100}]}
 ESCAPES = [harm for harm, (_, old, _, _) in HARMS.items() if "rollout" in str(old["metadata"])]

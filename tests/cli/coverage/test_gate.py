@@ -2,31 +2,17 @@
 
 import json
 import re
-import subprocess
 from pathlib import Path
 
 import pytest
 
 from tests import tiers
 from tests.cli.cli_runner import run
+from tests.cli.coverage.gate_repository import PROJECT, git, start
 from tests.cli.coverage.repository import GATE
 from tests.cli.repository.files import commit, domain, ksvc, obj, write
 
-PROJECT = ".ingressctl.yaml"
 MODELS = {"oak.yaml": ksvc(namespace="lab"), "elm.yaml": ksvc("elm", "lab")}
-
-
-def git(*args):
-    identity = ("-c", "user.name=test", "-c", "user.email=test@example.com")
-    subprocess.run(["git", *identity, *args], check=True)
-
-
-def start(files):
-    """Commit files to main, and begin a branch."""
-    git("checkout", "-qb", "main")
-    write(files)
-    commit()
-    git("checkout", "-qb", "change")
 
 
 def policy(*paths):

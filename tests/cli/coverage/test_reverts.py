@@ -7,7 +7,7 @@ import yaml
 
 from ingressctl.api.formats.merge_patch import apply_merge_patch
 from tests.cli.cli_runner import run
-from tests.cli.coverage.test_gate import PROJECT, git, start
+from tests.cli.coverage.gate_repository import PROJECT, git, start
 from tests.cli.repository.files import commit, write
 from tests.simulator.admitted_edits import allow, build_model, build_service, find_consent
 from tests.simulator.manifests import PREREQUISITES

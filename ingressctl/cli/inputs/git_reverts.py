@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from ingressctl.api.kserve import inferenceservices
+from ingressctl.api.kserve import inferenceservices, rollouts
 from ingressctl.api.refs import Raw, Ref, get_manifest, ref_of
 from ingressctl.core.snapshot import Reader
 from ingressctl.plan.manifests.loader import Document
@@ -23,7 +23,7 @@ def find(
     earlier: Iterable[Iterable[Document]],
 ) -> frozenset[Ref]:
     """Return those for which that matters. `earlier` is read only while one of them is left."""
-    edited = {item.ref for item in overlaid.inputs if _may_do_harm(item, reader)}
+    edited = {item.ref for item in overlaid.inputs if _does_revert_matter(item, reader)}
     refs = ((item, ref_of(item.obj)) for item in (current if edited else ()))
     wanted = {_identify(item): ref for item, ref in refs if ref in edited}
     pending = set(wanted)
@@ -43,13 +43,15 @@ def _identify(item: Document) -> tuple[object, ...]:
     return ref_of(item.obj), item.location, item.cluster, identify(item.obj)
 
 
-def _may_do_harm(item: InputObject, reader: Reader) -> bool:
+def _does_revert_matter(item: InputObject, reader: Reader) -> bool:
     if item.before is None or get_manifest(item.before) == get_manifest(item.obj):
         return False
     if item.ref.group_kind != inferenceservices.KIND or admission_review.check_limits(item.obj):
         return False
     if _list_components(item.before) - _list_components(item.obj):
         return True  # its host is lost
+    if rollouts.read_plan(item.obj):
+        return True  # a revert skips the plan
     harms = decisions.find_harms(item.obj, item.before, reader)
     return any(not harm.finding.is_minor for harm in harms)
 

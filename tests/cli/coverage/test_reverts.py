@@ -9,7 +9,13 @@ from ingressctl.api.formats.merge_patch import apply_merge_patch
 from tests.cli.cli_runner import run
 from tests.cli.coverage.gate_repository import PROJECT, git, start
 from tests.cli.repository.files import commit, write
-from tests.simulator.admitted_edits import allow, build_model, build_service, find_consent
+from tests.simulator.admitted_edits import (
+    allow,
+    build_canary,
+    build_model,
+    build_service,
+    find_consent,
+)
 from tests.simulator.manifests import PREREQUISITES
 
 RUNTIME = tuple(obj for obj in PREREQUISITES if obj["kind"].endswith("ServingRuntime"))
@@ -51,6 +57,20 @@ def test_a_revert_passes(series):
     assert done.code == 0, done.out
 
 
+@pytest.mark.parametrize(
+    "setup", [SETUP[PROJECT], "controller: {setup: ingressctl, provider: istio}"]
+)
+def test_a_revert_is_not_said_to_start_the_plan(setup):
+    good, bad = (build_service(model, PLAN, "Knative") for model in (GOOD, BAD))
+    start(SETUP | {PROJECT: setup})
+    merge_all(good)
+    save(bad)
+    assert "[IC7206]" in run("check").out
+    merge_all(bad)
+    save(good)
+    assert "[IC7206]" not in run("check").out
+
+
 def test_a_version_that_another_environment_had_is_no_revert():
     start({PROJECT: SETUP[PROJECT]})
     for name in ("staging", "prod"):
@@ -81,3 +101,10 @@ def test_no_token_is_offered_for_a_leak_that_the_webhook_refuses():
     done = run("check")
     assert (done.code, "[IC1110]" in done.out) == (1, True)
     assert not re.search("Ingressctl-Accept|--accept", done.out)
+
+
+def test_a_promotion_in_a_file_assumes_no_provider():
+    start(SETUP | {PROJECT: "controller: {setup: beside}"})
+    save(build_service(GOOD, canary=build_canary("v2", 30)))
+    done = run("canary", "m", "promote", "-f", "m.yaml")
+    assert (done.code, "has not served" in done.err) == (0, False), done.err

@@ -6,11 +6,11 @@ from collections.abc import Collection, Iterator, Mapping
 
 from ingressctl.api.formats.mappings import omit_keys
 from ingressctl.api.kserve import rollouts
-from ingressctl.api.kserve.configmaps import ConfigError
+from ingressctl.api.kserve.configmaps import NAME, ConfigError
 from ingressctl.api.kserve.inferenceservices import FRAMEWORKS, InferenceService
 from ingressctl.api.kserve.releases import Feature
 from ingressctl.api.records import replace
-from ingressctl.api.refs import Raw
+from ingressctl.api.refs import Raw, uid_of
 from ingressctl.api.switches import Switch
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source import canary_weights
@@ -72,6 +72,10 @@ def _check_served(
     if not reader.settings.controller.has(Feature.CANARY_WEIGHTS):
         release = release_gaps.name_releases(Feature.CANARY_WEIGHTS, reader)["release"]
         cause, remedy = f"{release} sends it no traffic", release_gaps.CANARY_REMEDY
+    elif not (
+        uid_of(service.raw) or reader.config(reader.settings.config_namespace, NAME, "ingress")
+    ):
+        return None  # a file alone does not show the provider
     else:
         try:
             bypass = split_bypass.find_total_bypass(service, reader)

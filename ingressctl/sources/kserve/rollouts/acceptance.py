@@ -42,6 +42,8 @@ def load_history(scope: ServiceScope, plan: Plan) -> History:
     is_known = is_first or is_reverted or stable in record.accepted
     if stable and (is_known or _is_promotion(scope, progress, stable)):
         record = record.accept(stable)
+    elif is_reverted and (model := model_identity.identify_component(scope, plan.component)):
+        record = record.accept(model)
     return History(progress, record, stable)
 
 

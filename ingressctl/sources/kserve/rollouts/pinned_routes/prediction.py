@@ -194,7 +194,7 @@ def _decide(
             return verdicts.follow_plan(stored, candidate), record
         model = stored.model or model
     model = record.assume_digest(model, stored)
-    if is_skipped or stored is None:
+    if is_skipped or stored is None or scope.service.ref in scope.reader.settings.reverted:
         record = (record.use_skip(plan.skip) if is_skipped else record).accept(model)
     history = History(stored, record)
     progress = decision.decide_observed(

@@ -17,6 +17,7 @@ from tests.access import builders
 from tests.apiserver import backups
 from tests.apiserver.store import key_of
 from tests.kingress.builders import build
+from tests.predictions import releases
 from tests.simulator import installations
 from tests.simulator.cluster import Cluster
 from tests.simulator.kserve.cluster import KServeCluster
@@ -263,6 +264,16 @@ def test_a_later_policy_closes_the_route_once_dns_caches_have_expired(gateway, i
         cluster.api.remove(ref_of(POLICY))
         apply(cluster, seconds=90)
         assert measure(cluster, HOST) == SPLIT
+
+
+@every_gateway
+def test_a_preview_does_not_call_an_alias_that_falls_back_lost(gateway, tmp_path):
+    with Cluster(installations.BY_NAME[gateway], 1) as cluster:
+        start(cluster, replace(PLAIN, is_private=True, **CANARY))
+        policy = releases.write(tmp_path / "policy.json", [POLICY])
+        output = ask(cluster, tmp_path, "preview", "-f", policy).out
+        assert "externalName: m-predictor." in output
+        assert "stops answering" not in output
 
 
 @every_gateway

@@ -113,7 +113,7 @@ async def test_sidecar_splits_calls_to_the_predictor(bed, sidecar, backends, pro
     for name in backends:
         poll.until(name, lambda name=name: get(bed, "deployment", name), seconds=60)
         available(bed, name)
-    poll.until(kind, lambda: get(bed, kind, "iris-incluster"), seconds=60)
+    poll.until(kind, lambda: get(bed, kind, "iris-incluster-mesh"), seconds=60)
     wait_for_replicas(bed, 4)
     for key in ("rest", "grpc"):
         address, port = sidecar[key], PORTS[key]
@@ -127,5 +127,5 @@ async def test_sidecar_splits_calls_to_the_predictor(bed, sidecar, backends, pro
     apply(bed, build_service("false"))
     await wait_for_backend(sidecar["rest"], (stable, 80), TAG)
     wait_for_replicas(bed, 5)
-    assert get(bed, kind, "iris-incluster") is None
+    assert get(bed, kind, "iris-incluster-mesh") is None
     assert get(bed, "deployment", stable)["metadata"]["generation"] == 1

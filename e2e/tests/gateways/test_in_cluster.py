@@ -114,7 +114,7 @@ async def test_sidecar_splits_calls_to_the_predictor(bed, sidecar, backends, pro
         poll.until(name, lambda name=name: get(bed, "deployment", name), seconds=60)
         available(bed, name)
     poll.until(kind, lambda: get(bed, kind, "iris-incluster-mesh"), seconds=60)
-    wait_for_replicas(bed, 4)
+    wait_for_replicas(bed, 5)
     for key in ("rest", "grpc"):
         address, port = sidecar[key], PORTS[key]
         await wait_for_backend(address, (canary, port), TAG)

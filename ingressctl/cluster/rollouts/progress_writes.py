@@ -13,6 +13,7 @@ from ingressctl.api.kserve.rollouts import Progress, RolloutState
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.core.results.outcome import Event
+from ingressctl.core.routing import alias_service
 from ingressctl.core.status import conditions, outage_events, route_status
 from ingressctl.reconcile.pipeline import ReconcileResult
 from ingressctl.reconcile.writes.planner import WritePlan
@@ -30,7 +31,8 @@ def wait_for_routes(state: RolloutState, result: ReconcileResult, delay: float) 
         return state
     changed = set(map(ref_of, (*result.changes.created, *result.changes.changed)))
     is_kept = bool(result.errors or result.outcome.keep.names)
-    is_written = not is_kept and changed.isdisjoint(map(ref_of, result.output.objects))
+    routes = alias_service.list_routing(result.output.objects)
+    is_written = not is_kept and changed.isdisjoint(map(ref_of, routes))
     if state.is_split_by_routes:
         state = replace(state, is_share_final=is_written and not delay)
     is_ready = conditions.get_status(result.status or {}, result.outcome.ready_condition) == "True"

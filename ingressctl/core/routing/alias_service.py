@@ -2,11 +2,15 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from typing import Any
 
-from ingressctl.api.refs import Ref
+from ingressctl.api.formats.mappings import get_text
+from ingressctl.api.kserve.derived_names import ALIAS_SUFFIX
+from ingressctl.api.refs import Raw, Ref, annotations_of, is_alias, ref_of
 from ingressctl.core.kinds import SERVICE
 from ingressctl.core.model import Route
+from ingressctl.core.route_format import parse_service
 from ingressctl.core.snapshot import Kind
 
 PROBE_RESULT = "ingressctl.dev/probe-result"
@@ -29,6 +33,18 @@ def build(route: Route) -> dict[str, Any]:
     }
 
 
+def omit_probe_result(obj: Raw) -> Raw:
+    """Return a route object without the probe's result, which only the Service records.
+
+    Otherwise each result would rewrite the route, and restart every wait for the gateway.
+    """
+    annotations = dict(annotations_of(obj))
+    if is_alias(obj) or annotations.pop(PROBE_RESULT, None) is None:
+        return obj
+    metadata = {key: value for key, value in obj["metadata"].items() if key != "annotations"}
+    return {**obj, "metadata": metadata | ({"annotations": annotations} if annotations else {})}
+
+
 def is_dedicated(route: Route) -> bool:
     """Return whether a route exists only for its alias, unlike a Knative-mode service's own."""
     return bool(route.alias) and route.ref.name != route.owner.ref.name
@@ -37,6 +53,18 @@ def is_dedicated(route: Route) -> bool:
 def is_direct(alias: Ref, target: Ref) -> bool:
     """Return whether the target of a service's alias is its predictor, and not a gateway."""
     return target.namespace == alias.namespace and target.name.endswith("-predictor")
+
+
+def list_routing(objects: Iterable[Raw]) -> list[Raw]:
+    """Return the objects whose writes a gateway must load, unlike an alias that leads to it."""
+    return [obj for obj in objects if not _leads_to_gateway(obj)]
+
+
+def _leads_to_gateway(obj: Raw) -> bool:
+    ref = ref_of(obj)
+    if not (ref.name.endswith(ALIAS_SUFFIX) and is_alias(obj)):
+        return False
+    return not is_direct(ref, parse_service(get_text(obj, "spec", "externalName"), ""))
 
 
 def list_written_kinds(declared: tuple[Kind, ...]) -> tuple[Kind, ...]:

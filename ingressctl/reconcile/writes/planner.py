@@ -517,5 +517,5 @@ def _order_stages(result: ReconcileResult, applies: Iterable[Apply]) -> Iterator
 
 
 def _has_route_writes(result: ReconcileResult, applies: Iterable[Apply]) -> bool:
-    routes = {ref_of(obj) for obj in result.output.objects}
+    routes = set(map(ref_of, alias_service.list_routing(result.output.objects)))
     return any(apply.ref in routes and not apply.is_optional for apply in applies)

@@ -46,6 +46,7 @@ from ingressctl.core import gaps, naming, waits
 from ingressctl.core.drift import managed_fields
 from ingressctl.core.kinds import SERVICE
 from ingressctl.core.results.gateway_waits import GatewayWait
+from ingressctl.core.routing import alias_service
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Snapshot
 from ingressctl.core.status import conditions, route_record, stored_routes
@@ -156,7 +157,9 @@ class RouteTimer:
             stored = tuple(
                 filter(None, map(self._snapshot.get, map(ref_of, result.output.objects)))
             )
-        return [route for route in stored if kind_of(route) not in self._ignored]
+        return alias_service.list_routing(
+            obj for obj in stored if kind_of(obj) not in self._ignored
+        )
 
 
 def should_delay_ready(

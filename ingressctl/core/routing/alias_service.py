@@ -5,12 +5,12 @@ from __future__ import annotations
 from collections.abc import Iterable
 from typing import Any
 
+from ingressctl.api import calls
 from ingressctl.api.formats.mappings import get_text
 from ingressctl.api.kserve.derived_names import ALIAS_SUFFIX
 from ingressctl.api.refs import Raw, Ref, annotations_of, is_alias, ref_of
 from ingressctl.core.kinds import SERVICE
 from ingressctl.core.model import Route
-from ingressctl.core.route_format import parse_service
 from ingressctl.core.snapshot import Kind
 
 PROBE_RESULT = "ingressctl.dev/probe-result"
@@ -64,7 +64,8 @@ def _leads_to_gateway(obj: Raw) -> bool:
     ref = ref_of(obj)
     if not (ref.name.endswith(ALIAS_SUFFIX) and is_alias(obj)):
         return False
-    return not is_direct(ref, parse_service(get_text(obj, "spec", "externalName"), ""))
+    target = calls.parse_host(get_text(obj, "spec", "externalName"), ref.namespace)
+    return target is None or not is_direct(ref, target)
 
 
 def list_written_kinds(declared: tuple[Kind, ...]) -> tuple[Kind, ...]:

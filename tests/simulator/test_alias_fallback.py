@@ -20,9 +20,7 @@ from tests.kingress.builders import build
 from tests.predictions import releases
 from tests.simulator import installations
 from tests.simulator.cluster import Cluster
-from tests.simulator.kserve.cluster import KServeCluster
-from tests.simulator.manifests import MAPPING, PREREQUISITES, SERVICE
-from tests.simulator.test_in_cluster_callers import (
+from tests.simulator.in_cluster_callers import (
     ALIAS,
     ALIAS_HOST,
     BEHIND_TRANSFORMER,
@@ -37,6 +35,8 @@ from tests.simulator.test_in_cluster_callers import (
     require_answers,
     start,
 )
+from tests.simulator.kserve.cluster import KServeCluster
+from tests.simulator.manifests import MAPPING, PREREQUISITES, SERVICE
 
 HOST = PLAIN.format_host("m")
 SPLIT, STABLE = {"v1": 80, "v2": 20}, {"v1": 100}

@@ -12,6 +12,22 @@ from ingressctl.plan.preview import redaction
 from ingressctl.sources.kserve.inferenceservice.alias.in_cluster import ANNOTATION
 from tests.unit.plan.simulate.simulation import MODEL, canaries
 from tests.unit.sources.kserve.inferencegraph.builders import config, graph, parse_graph_argument
+from tests.unit.sources.kserve.inferenceservice.alias.builders import (
+    ALIAS,
+    AMBIENT,
+    ANY_NAMESPACE,
+    OWN_PODS,
+    ROUTE,
+    SIDECARS,
+    STRICT,
+    WAYPOINT,
+    api_gateway,
+    build,
+    gateway_service,
+    istio_policy,
+    network_policy,
+    transformer,
+)
 from tests.unit.sources.kserve.inferenceservice.in_cluster_simulation import (
     CANARY,
     GATEWAY,
@@ -21,8 +37,6 @@ from tests.unit.sources.kserve.inferenceservice.in_cluster_simulation import (
 )
 from tests.webhook.harness import apply_patch
 
-ALIAS = Ref("", "Service", "team-a", "iris-incluster")
-ROUTE = Ref("gateway.networking.k8s.io", "HTTPRoute", "team-a", "iris-incluster")
 MESH_ROUTE = ROUTE._replace(name="iris-incluster-mesh")
 TRANSFORMER = Ref("apps", "Deployment", "team-a", "iris-transformer")
 DIRECT = "http://iris-predictor.team-a"
@@ -31,15 +45,9 @@ FALLBACK = {
     "externalName": "iris-predictor.team-a.svc.cluster.local",
     "sessionAffinity": "None",
 }
-SIDECARS, AMBIENT = {"istio-injection": "enabled"}, {"istio.io/dataplane-mode": "ambient"}
-WAYPOINT = AMBIENT | {"istio.io/use-waypoint": "waypoint"}
 
 every_provider = pytest.mark.parametrize("provider", ["istio", "gateway_api", "envoy"])
 every_mesh = pytest.mark.parametrize("provider", ["istio", "gateway_api"])
-
-
-def transformer(*args, **fields):
-    return {"containers": [{"name": "kserve-container", "image": "t", "args": [*args]}], **fields}
 
 
 def predictor_url(cluster):
@@ -47,36 +55,10 @@ def predictor_url(cluster):
     return f"http://{args[args.index('--predictor_host') + 1]}"
 
 
-def build(kind, name, namespace, version="v1", **spec):
-    metadata = {"name": name, "namespace": namespace}
-    return {"apiVersion": version, "kind": kind, "metadata": metadata, "spec": spec}
-
-
-def network_policy(namespace="team-a", **spec):
-    return build(
-        "NetworkPolicy", "p", namespace, "networking.k8s.io/v1", **{"podSelector": {}} | spec
-    )
-
-
-def istio_policy(kind="AuthorizationPolicy", namespace="team-a", **spec):
-    return build(kind, "p", namespace, "security.istio.io/v1", **spec)
-
-
-def gateway_service(name="ingressctl-gateway-internal", target=8081, **spec):
-    ports = [{"port": 80, "targetPort": target}]
-    return build("Service", name, "ingressctl", selector={"app": "gateway"}, ports=ports, **spec)
-
-
 def istio_gateway(hosts=("*",), number=8081, app="gateway"):
     server = {"port": {"name": "http", "number": number, "protocol": "HTTP"}, "hosts": [*hosts]}
     spec = {"selector": {"app": app}, "servers": [server]}
     return build("Gateway", "local", "gateways", "networking.istio.io/v1", **spec)
-
-
-def api_gateway(**fields):
-    listener = {"name": "http", "port": 80, "protocol": "HTTP", **fields}
-    spec = {"gatewayClassName": "any", "listeners": [listener]}
-    return build("Gateway", "local", "gateways", f"{ROUTE.group}/v1", **spec)
 
 
 def owned_service(kind):
@@ -221,9 +203,7 @@ def test_an_explainer_stays_with_the_stable_model(labels):
     assert "IC3232" in cluster.findings
 
 
-OWN_PODS = [{"from": [{"podSelector": {}}]}]
 DENY_ALL = istio_policy()
-STRICT = {"mtls": {"mode": "STRICT"}}
 
 
 @pytest.mark.parametrize(
@@ -285,9 +265,6 @@ def test_keys_and_external_weights_rule_out_a_default_alias(annotation):
     cluster.annotate(*reversed(annotation))
     cluster.patch({"spec": {"canary": canaries(20)}})
     assert (ALIAS in cluster.specs, cluster.bypass["reason"]) == (False, "NoCallerIsSplit")
-
-
-ANY_NAMESPACE = {"allowedRoutes": {"namespaces": {"from": "All"}}}
 
 
 @pytest.mark.parametrize(

@@ -4,7 +4,7 @@ import pytest
 
 from tests.unit.plan.simulate.simulation import MODEL, canaries
 from tests.unit.sources.kserve.inferencegraph.builders import config
-from tests.unit.sources.kserve.inferenceservice.alias.test_in_cluster import (
+from tests.unit.sources.kserve.inferenceservice.alias.builders import (
     ALIAS,
     ANY_NAMESPACE,
     OWN_PODS,

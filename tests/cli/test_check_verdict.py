@@ -1,33 +1,17 @@
 """Without flags, `check` fails for new harm in any set-up that the cluster may have."""
 
-import json
 import re
-from pathlib import Path
 
 import pytest
-import yaml
 
 from ingressctl.core import findings
 from ingressctl.core.results.outcome import Finding
 from ingressctl.finding_codes.definition import FindingDefinition
 from ingressctl.finding_codes.harm import HARMLESS_WARNINGS
 from tests.cli.cli_runner import run
-from tests.simulator.manifests import PREREQUISITES
+from tests.cli.gate_inputs import GRAPH, OPEN_ROUTE, PRIVATE, check, service
 
-PRIVATE = {"networking.kserve.io/visibility": "cluster-local"}
 PLAN = {"ingressctl.dev/rollout": '{"steps": [{"weight": 10, "pause": "1h"}, {"weight": 100}]}'}
-
-
-def service(version="v1", *, name="m", annotations=(), labels=(), **predictor):
-    annotations = {"serving.kserve.io/deploymentMode": "Standard", **dict(annotations)}
-    model = {"modelFormat": {"name": "plain"}, "storageUri": f"pvc://models/{version}"}
-    metadata = {"name": name, "namespace": "team-a", "annotations": annotations}
-    return {
-        "apiVersion": "serving.kserve.io/v1beta1",
-        "kind": "InferenceService",
-        "metadata": {**metadata, "labels": dict(labels)},
-        "spec": {"predictor": {"model": model, **predictor}},
-    }
 
 
 def renamed(version, name):
@@ -36,22 +20,6 @@ def renamed(version, name):
     return obj
 
 
-OPEN_ROUTE = {
-    "apiVersion": "networking.istio.io/v1",
-    "kind": "VirtualService",
-    "metadata": {"name": "open", "namespace": "team-a"},
-    "spec": {
-        "hosts": ["open.example.com"],
-        "gateways": ["knative-serving/knative-ingress-gateway"],
-        "http": [{"route": [{"destination": {"host": "m-predictor", "port": {"number": 80}}}]}],
-    },
-}
-GRAPH = {
-    "apiVersion": "serving.kserve.io/v1alpha1",
-    "kind": "InferenceGraph",
-    "metadata": {"name": "g", "namespace": "team-a"},
-    "spec": {"nodes": {"root": {"routerType": "Sequence", "steps": [{"serviceName": "m"}]}}},
-}
 HARMS = {
     "unlabeled graph": ("ingressctl", [service(labels=PRIVATE)], [service(labels=PRIVATE), GRAPH]),
     "leak": ("ingressctl", [service(labels=PRIVATE)], [service(labels=PRIVATE), OPEN_ROUTE]),
@@ -64,14 +32,6 @@ HARMS = {
 @pytest.fixture(autouse=True)
 def _in_empty_folder(tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
-
-
-def check(old, new, *flags):
-    for name, objects in (("old.yaml", old or ()), ("new.yaml", new)):
-        Path(name).write_text(
-            yaml.safe_dump_all(json.loads(json.dumps([*PREREQUISITES, *objects])))
-        )
-    return run("check", "-f", "new.yaml", "--against", "old.yaml" if old else "none", *flags)
 
 
 def check_harm(name, *flags):

@@ -204,7 +204,7 @@ def test_graphs_that_call_each_other_are_followed_once(tmp_path):
 def test_the_report_says_that_a_new_graph_makes_a_private_model_public(tmp_path):
     private = service(labels=PRIVATE)
     output = compare("preview", tmp_path, "Standard", [private], [private, graph(labels=EXPOSED)])
-    assert "warning [IC3502] (InferenceGraph ns/chain" in output
+    assert "info [IC3502] (InferenceGraph ns/chain" in output
 
 
 def test_an_export_without_its_routes_is_not_called_unreachable(tmp_path):

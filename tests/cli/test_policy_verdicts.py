@@ -2,18 +2,22 @@
 
 import pytest
 
-from tests.cli.repository.files import obj
-from tests.cli.test_check_verdict import (  # noqa: F401
+from tests.cli.gate_inputs import (
     GRAPH,
     OPEN_ROUTE,
     PRIVATE,
-    _in_empty_folder,
     check,
     service,
 )
+from tests.cli.repository.files import obj
 
 FLAGS = ("--setup=ingressctl", "--provider=istio")
 PRIVATE_GRAPH = GRAPH | {"metadata": GRAPH["metadata"] | {"labels": PRIVATE}}
+
+
+@pytest.fixture(autouse=True)
+def _in_empty_folder(tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
 
 
 def build_client(namespace):

@@ -175,7 +175,8 @@ def _asks_for_privacy(call, before, after):
     """The owner labels the component to which the host leads as cluster-local."""
     old, new = before.repository.main, after.repository.main
     is_labeled = new.private_component and not old.is_host_private(call.host)
-    return is_labeled and call in new.list_own_calls() and new.is_host_private(call.host)
+    is_own = any(call.host == own.host for own in new.list_own_calls())
+    return is_labeled and is_own and new.is_host_private(call.host)
 
 
 def _publishes_graph(call, before, after):

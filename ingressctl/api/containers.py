@@ -14,6 +14,7 @@ HEADERS_VARIABLE = "PROPAGATE_HEADERS"
 """The headers that a router or a transformer copies from a request into its calls."""
 
 _POSITIONAL = ("$@", "${@}", "$*", "${*}")
+_SHELL = re.compile(r"(\S*/)?(a|ba|da|k|z)?sh")
 _VARIABLE = re.compile(r"\$(?:\((\w+)\)|\{(\w+)\}|(\w+))")
 
 
@@ -21,7 +22,9 @@ def get_flag(container: Raw, *names: str) -> str:
     """Return the last value of ``--name=value`` or ``--name value``, also in a shell script."""
     flag = re.compile(rf"--(?:{'|'.join(names)})(?:[= ]+(.*))?", re.DOTALL)
     written = [*map(str, get_list(container, "command")), *map(str, get_list(container, "args"))]
-    words, value = list(_iter_words(written, flag)), ""
+    # Another interpreter, such as python -c, passes the arguments on to its inline program.
+    may_be_script = not container.get("command") or any(map(_SHELL.fullmatch, written))
+    words, value = list(_iter_words(written, flag)) if may_be_script else written, ""
     for index, word in enumerate(words):
         if found := flag.fullmatch(word):
             value = found[1] or "".join(words[index + 1 : index + 2])

@@ -27,6 +27,8 @@ def graph(*steps, **spec):
         ({"args": [f"{FLAG}=$(HOST)"], "env": [{"name": "HOST", "value": "x.ml"}]}, "x.ml"),
         ({"command": ["python", FLAG, "x.ml"]}, ""),
         ({"command": ["python", FLAG, "y"], "args": [FLAG, "x.ml"]}, "x.ml"),
+        ({"command": ["python", "-c", f'add("{FLAG}")'], "args": [f"{FLAG}=x.ml"]}, "x.ml"),
+        ({"command": ["/bin/bash", "-c", f"python {FLAG} x.ml"]}, "x.ml"),
         ({"command": ["sh", "-c", f'python {FLAG} "x.ml"']}, "x.ml"),
         ({"command": ["sh", "-c"], "args": [f"python \\\n {FLAG}='x.ml'; echo"]}, "x.ml"),
         ({"command": ["sh", "-c", f"python {FLAG} x.ml\n# don't use {FLAG} y"]}, "x.ml"),

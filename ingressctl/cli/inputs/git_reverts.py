@@ -1,4 +1,4 @@
-"""Recognize the services that a change returns to a recent version of theirs in Git.
+"""Recognize the services and settings that a change returns to a recent version of theirs in Git.
 
 The webhook admits such a return from the history in the cluster, which files do not have.
 """
@@ -8,11 +8,13 @@ from __future__ import annotations
 from collections.abc import Iterable
 
 from ingressctl.api.kserve import inferenceservices, rollouts
-from ingressctl.api.refs import Raw, Ref, get_manifest, ref_of
+from ingressctl.api.refs import Raw, Ref, get_manifest, kind_of, ref_of
+from ingressctl.core.kinds import CONFIG_MAP
 from ingressctl.core.snapshot import Reader
 from ingressctl.plan.manifests.loader import Document
 from ingressctl.plan.manifests.overlay import InputObject, Overlay
 from ingressctl.reconcile.admission import admission_review, decisions
+from ingressctl.reconcile.guard import baseline
 from ingressctl.sources import registry
 
 
@@ -24,6 +26,7 @@ def find(
 ) -> frozenset[Ref]:
     """Return those for which that matters. `earlier` is read only while one of them is left."""
     edited = {item.ref for item in overlaid.inputs if _does_revert_matter(item, reader)}
+    edited = edited or _list_edited_settings(overlaid, reader)
     refs = ((item, ref_of(item.obj)) for item in (current if edited else ()))
     wanted = {_identify(item): ref for item, ref in refs if ref in edited}
     pending = set(wanted)
@@ -36,11 +39,26 @@ def find(
 
 def _identify(item: Document) -> tuple[object, ...]:
     """Identify a version of a service in its environment, since another may have had it first."""
+    if kind_of(item.obj) == CONFIG_MAP:
+        return ref_of(item.obj), item.location, item.cluster, repr(item.obj.get("data"))
     source = registry.find_source(item.obj)
     identify = source and source.admission.identify_spec
     if not identify or admission_review.check_limits(item.obj):
         return ()
     return ref_of(item.obj), item.location, item.cluster, identify(item.obj)
+
+
+def _list_edited_settings(overlaid: Overlay, reader: Reader) -> set[Ref]:
+    """Return the edited ConfigMaps that decide hosts, unless another edit may cost a host too."""
+    edited = {
+        item.ref
+        for item in overlaid.inputs
+        if item.before is None
+        or get_manifest(item.before) != get_manifest(item.obj)
+        or item.before.get("data") != item.obj.get("data")
+    }
+    is_all = edited <= set(baseline.list_config_maps(reader.settings)) and not overlaid.deleted
+    return edited if is_all else set()
 
 
 def _does_revert_matter(item: InputObject, reader: Reader) -> bool:

@@ -16,6 +16,7 @@ from tests.simulator.admitted_edits import (
     build_service,
     find_consent,
 )
+from tests.simulator.installations import ISTIO
 from tests.simulator.manifests import PREREQUISITES
 
 RUNTIME = tuple(obj for obj in PREREQUISITES if obj["kind"].endswith("ServingRuntime"))
@@ -108,3 +109,18 @@ def test_a_promotion_in_a_file_assumes_no_provider():
     save(build_service(GOOD, canary=build_canary("v2", 30)))
     done = run("canary", "m", "promote", "-f", "m.yaml")
     assert (done.code, "has not served" in done.err) == (0, False), done.err
+
+
+@pytest.mark.parametrize(("setup", "code"), [("beside", 0), ("kserve", 1)])
+def test_the_revert_of_a_domain_passes_where_the_guard_would_hold_it(setup, code):
+    def build(domain):
+        return ISTIO.build_domain_config(domain, enableGatewayApi=True)[0]
+
+    start(SETUP | {PROJECT: f"controller: {{setup: {setup}}}"})
+    merge_all(build_service(GOOD))
+    merge_all(build("example.com"), build("exmaple.com"), path="config.yaml")
+    save(build("example.org"), "config.yaml")
+    assert run("check").code == 1
+    save(build("example.com"), "config.yaml")
+    done = run("check")
+    assert done.code == code, done.out

@@ -15,12 +15,13 @@ from ingressctl.core.kinds import INFERENCE_GRAPH, SERVICE
 from ingressctl.core.source import cluster_local
 from ingressctl.plan.traffic.model import TrafficChange
 from ingressctl.plan.traffic.routing_state import RoutingState
+from ingressctl.reconcile.guard import baseline
 from ingressctl.sources import registry
 
 
 def is_routine(change: TrafficChange, before: RoutingState, after: RoutingState) -> bool:
     """Return whether a change is a normal part of a release, or the purpose of a label."""
-    tests = (_ends_canary, _refuses_idle_tag, _is_requested, _is_reverted)
+    tests = (_ends_canary, _refuses_idle_tag, _is_requested, _is_reverted, _undoes_setting)
     return any(test(change, before, after) for test in tests)
 
 
@@ -36,6 +37,14 @@ def _is_reverted(change: TrafficChange, before: RoutingState, after: RoutingStat
     found = (backends.identify(ref, after.reader) for ref in change.before.services)
     is_gone = all(item is None or item.role == "former" for item in found)
     return is_gone and is_return(new, old, after.reader)
+
+
+def _undoes_setting(change: TrafficChange, before: RoutingState, after: RoutingState) -> bool:
+    """Return whether a host is lost to a revert of the settings, which the guard would hold."""
+    settings = after.reader.settings
+    if change.kind != "lost" or settings.reverted.isdisjoint(baseline.list_config_maps(settings)):
+        return False
+    return "routes" in settings.write and settings.controller.routes.reads_extensions
 
 
 def _is_requested(change: TrafficChange, before: RoutingState, after: RoutingState) -> bool:
@@ -73,11 +82,24 @@ def _refuses_idle_tag(change: TrafficChange, before: RoutingState, after: Routin
         if (header := _get_tag_header(later)) not in request.headers:
             continue
         versions = _list_versions(earlier) if _get_tag_header(earlier) else set()
+        if _joins_split(change.owner, service, before, after):
+            versions.discard(inferenceservices.STABLE_TAG)
         if request.headers[header] in versions - _list_ended_tags(earlier, later):
             return False
         headers.add(header)
     untagged = replace(request, headers=omit_keys(request.headers, *headers), entry=old.gateway)
     return bool(headers and after.resolve(untagged, provider=old.provider))
+
+
+def _joins_split(caller: Ref, service: Ref, before: RoutingState, after: RoutingState) -> bool:
+    """Return whether a caller moves to a service's alias. Until now, it reached only `stable`."""
+
+    def calls_alias(state: RoutingState) -> bool:
+        made = calls.list_calls(obj) if (obj := state.reader.get(caller)) else ()
+        called = filter(None, (backends.identify_call(call, state.reader) for call in made))
+        return any(item.owner == service and item.role == "alias" for item in called)
+
+    return calls_alias(after) and not calls_alias(before)
 
 
 def _list_reached(change: TrafficChange, state: RoutingState) -> set[Ref]:

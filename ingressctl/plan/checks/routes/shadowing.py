@@ -11,6 +11,7 @@ from itertools import islice
 from typing import NamedTuple
 
 from ingressctl.api.kserve import llm_services
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, controller_of, labels_of
 from ingressctl.core import remedies
 from ingressctl.core.kinds import HTTP_ROUTE, INGRESS, LLM_INFERENCE_SERVICE, VIRTUAL_SERVICE
@@ -23,6 +24,8 @@ from ingressctl.finding_codes import codes
 from ingressctl.plan.checks import match_order, rule_coverage
 from ingressctl.providers.ingress import read as ingresses
 from ingressctl.providers.istio.gateways import MESH, qualify_name
+
+_MODEL_PATHS = ("/v1/", "/v2/models/", "/openai/")
 
 _MAX_HIDDEN_ROUTES = 10
 """The wildcard routes that are reported for one host. The newest are chosen."""
@@ -151,7 +154,19 @@ def _check_unreachable_rules(
                 match_order.is_assumed(early, late, entry, context.reader) for entry in entries
             )
             code = codes.RULE_ORDER_UNKNOWN if is_assumed else codes.UNREACHABLE_RULE
-            yield Finding.of(code, *refs, rule=late.name, winner=f"{early.source} {early.name}")
+            finding = Finding.of(code, *refs, rule=late.name, winner=f"{early.source} {early.name}")
+            is_foreign = is_assumed and context.get_owner(early.source) != late.source
+            yield replace(finding, failed_urls=_list_model_paths(late)) if is_foreign else finding
+
+
+def _list_model_paths(rule: TableRule) -> frozenset[str]:
+    """Return a rule's paths that models serve. If it wins, it takes those requests from them."""
+    paths = (item.match.path.value for item in rule.matches if item.match.path)
+    return frozenset(
+        path
+        for path in paths
+        if any(path.startswith(prefix) or prefix.startswith(path) for prefix in _MODEL_PATHS)
+    )
 
 
 def _get_action(rule: TableRule) -> tuple[object, ...]:

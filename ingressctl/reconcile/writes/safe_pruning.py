@@ -10,10 +10,19 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 
-from ingressctl.api.refs import Kind, Raw, Ref, is_terminating, kind_of, ref_of, uid_of
+from ingressctl.api.refs import (
+    Kind,
+    Raw,
+    Ref,
+    annotations_of,
+    is_terminating,
+    kind_of,
+    ref_of,
+    uid_of,
+)
 from ingressctl.api.switches import Switch
 from ingressctl.core import gaps
-from ingressctl.core.control_annotations import is_paused
+from ingressctl.core.control_annotations import PROVISIONAL_HOSTS, is_paused
 from ingressctl.core.extensions import get_format
 from ingressctl.core.kinds import HTTP_ROUTE
 from ingressctl.core.snapshot import Reader, Snapshot
@@ -111,9 +120,11 @@ class PruneSet:
         return has_incomplete_input(self._step, context)
 
     def _is_replaced(self, ref: Ref, stored: Raw) -> bool:
-        """Return whether a route is only renamed, or routes of another kind take its hosts."""
+        """Return whether a route is only renamed, or other routes take its hosts."""
         output = self._step.output
-        if same_kind := [obj for obj in output.objects if kind_of(obj) == ref.group_kind]:
+        same_kind = [obj for obj in output.objects if kind_of(obj) == ref.group_kind]
+        # An approval moves the hosts of a held change to routes with other names and rules.
+        if same_kind and PROVISIONAL_HOSTS not in annotations_of(stored):
             # Only HTTPRoutes are renamed, and other kinds can differ outside of their spec.
             specs = map(equality.normalize_spec, same_kind)
             return ref.group_kind == HTTP_ROUTE and equality.normalize_spec(stored) in specs

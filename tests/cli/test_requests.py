@@ -69,7 +69,7 @@ def test_a_host_that_no_listener_admits_is_not_listed(
     gateway.write_text(GATEWAY % hostname)
     output = listed("-f", MODEL, "-f", gateway, "--provider", "gateway_api")
     assert (OUTSIDE in output) is answered
-    assert INSIDE in output  # a Service needs no listener
+    assert "churn-incluster.team-a.svc.cluster.local" in output  # it needs no public listener
 
 
 def test_a_model_of_grpc_has_a_method_and_no_path(tmp_path: Path) -> None:

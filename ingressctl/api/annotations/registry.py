@@ -324,10 +324,12 @@ INTERNAL_KEYS = frozenset(
         "selector",
         "served-routes",
         "sized",
+        "sole-version",
         "stable-revisions",
         "stalled",
         "start-timeout",
         "steered-weights",
+        "tagged-steps",
         "unpublished",
         "url",
     )

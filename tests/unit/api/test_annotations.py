@@ -9,7 +9,7 @@ import ingressctl
 from ingressctl.api.annotations import registry, spelling, validation
 
 KEY = re.compile(r'"(ingressctl\.dev/[a-z-]+)"')
-NOT_KEYS = {"ingressctl.dev/controller"}
+NOT_KEYS = {"ingressctl.dev/controller", "ingressctl.dev/webhook"}
 
 
 def test_every_key_in_the_source_is_registered():

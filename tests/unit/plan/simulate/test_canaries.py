@@ -159,13 +159,15 @@ def test_a_removed_canary_does_not_wait_for_the_stable_to_scale_up() -> None:
     assert cluster.apply(stable) == {STABLE: 100}
 
 
-def test_promotion_waits_for_the_stable_to_scale_up_until_a_timeout() -> None:
+def test_promotion_waits_for_the_stable_to_scale_up_however_long_that_takes() -> None:
     cluster, stable = Cluster(notes=FIXED), predictor("v1", minReplicas=10)
     cluster.apply(stable, v2=90)
     cluster.held[STABLE] = unavailable_status(1)
     assert cluster.apply(predictor("v2", minReplicas=10)) == {STABLE: 10, V2: 90}
     assert cluster.plan.requeue_after
-    cluster.now += timedelta(minutes=5)
+    cluster.now += timedelta(minutes=30)
+    assert cluster.run() == {STABLE: 10, V2: 90}
+    del cluster.held[STABLE]
     assert cluster.run() == {STABLE: 100}
     assert not cluster.get("Deployment", V2)
 

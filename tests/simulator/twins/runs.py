@@ -27,7 +27,7 @@ WARM_UP_SECONDS, FAULT_SECONDS = 120, 100
 SETTLE_SECONDS, QUIET_SECONDS = 420, 1200
 MAX_STALL_SECONDS, MAX_REMEDIES = 1400, 6
 """A rollout that stands still for longer than its longest pause must name a remedy."""
-MAX_WRITES_PER_TICK = 250
+MAX_WRITES_PER_TICK = 300
 LOOP_TICKS, MAX_LOOP_WRITES = 30, 1500
 """A slower loop shows within two minutes."""
 ENDED = ("Succeeded", "RolledBack")

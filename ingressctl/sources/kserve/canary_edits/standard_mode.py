@@ -72,10 +72,8 @@ def _check_served(
     if not reader.settings.controller.has(Feature.CANARY_WEIGHTS):
         release = release_gaps.name_releases(Feature.CANARY_WEIGHTS, reader)["release"]
         cause, remedy = f"{release} sends it no traffic", release_gaps.CANARY_REMEDY
-    elif not (
-        uid_of(service.raw) or reader.config(reader.settings.config_namespace, NAME, "ingress")
-    ):
-        return None  # a file alone does not show the provider
+    elif not _is_provider_known(service, reader):
+        return None
     else:
         try:
             bypass = split_bypass.find_total_bypass(service, reader)
@@ -88,6 +86,13 @@ def _check_served(
         f"canary {name} has not served its share, because {cause}",
         f"to promote it untested, first run `{request.command} {name}=0`; to test it, {remedy}",
     )
+
+
+def _is_provider_known(service: InferenceService, reader: Reader) -> bool:
+    """Return whether a flag, the settings or a cluster shows the provider. A file does not."""
+    settings = reader.settings
+    is_configured = reader.config(settings.config_namespace, NAME, "ingress")
+    return bool(settings.provider or is_configured or uid_of(service.raw))
 
 
 def _get_name(canary: Raw) -> str:

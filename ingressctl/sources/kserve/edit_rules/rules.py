@@ -78,8 +78,12 @@ def find_harms(obj: Raw, old: Raw, reader: Reader, old_reader: Reader) -> tuple[
     is_allowed = consent in annotations_of(obj).get(ALLOW_EDIT, "").split() or _is_restore(obj, old)
     is_revert = served_specs.is_return(before, after)
 
+    # The webhook only warns of a rising share, while the gate would hold the fix up for it.
+    is_gated = after.service.ref in reader.settings.reverted
+    defeating = (codes.ABANDONED_REVISION_GAINS_TRAFFIC,) if is_gated else _DEFEATS_A_RETURN
+
     def settle(harm: Harm) -> Harm:
-        if is_revert and harm.finding.code not in _DEFEATS_A_RETURN:
+        if is_revert and harm.finding.code not in defeating:
             return Harm(harm.finding.lower_if(True))
         if is_allowed and harm.severity is not Severity.WARNING:
             return Harm(harm.finding.lower_if(True))

@@ -105,7 +105,8 @@ class Protector:
         if step.ref.group_kind == ROUTE.identity:
             return self._protect_knative_route(obj, step, reconcile, now)
         if step.ref.group_kind == ingresses.KIND:
-            return self._protect_kingress(obj, step, reconcile, now)
+            protection = self._protect_kingress(obj, step, reconcile, now)
+            return protection or self.protect_model_host(obj, step, reconcile, now)
         return self._protect_service(obj, step, reconcile, now)
 
     def _protect_service(
@@ -148,7 +149,7 @@ class Protector:
     def protect_model_host(
         self, obj: Raw, step: ReconcileResult, reconcile: Reconcile, now: datetime
     ) -> Protection | None:
-        """Keep an object of an unguarded kind from moving the route that all models share."""
+        """Keep an object that loses no host of its own from moving the route that all models share."""
         is_moving = any(envoy_hop.LABEL in labels_of(route) for route in step.shared.changed)
         old = self._replay(obj, reconcile, now) if is_moving else None
         if old is None:

@@ -149,7 +149,7 @@ class Protector:
     def protect_model_host(
         self, obj: Raw, step: ReconcileResult, reconcile: Reconcile, now: datetime
     ) -> Protection | None:
-        """Keep an object that loses no host of its own from moving the route that all models share."""
+        """Keep an object that loses no host of its own from moving the route of the model host."""
         is_moving = any(envoy_hop.LABEL in labels_of(route) for route in step.shared.changed)
         old = self._replay(obj, reconcile, now) if is_moving else None
         if old is None:

@@ -157,6 +157,12 @@ def find_shortage(health: Health, refusal: str) -> Shortage | None:
     return _build_shortage(Lack.QUOTA if cause.startswith(OVER_QUOTA) else Lack.ADMISSION, cause)
 
 
+def find_deployment_shortage(health: Health, status: Raw) -> Shortage | None:
+    """Return why a Deployment with this status lacks a pod."""
+    refusal = conditions.get_condition(status, "ReplicaFailure").get("message") or ""
+    return find_shortage(health, refusal)
+
+
 def _build_shortage(lack: Lack, message: str) -> Shortage:
     return Shortage(lack, message[:_MAX_MESSAGE_LENGTH].rstrip("."))
 

@@ -144,8 +144,7 @@ def lacks_room(scope: ServiceScope, workloads: Iterable[Raw]) -> bool:
             {"app": f"isvc.{name}"} if kind_of(workload) == DEPLOYMENT else {keys.SERVICE: name}
         )
         health = pod_health.observe(scope.reader.list(POD, scope.service.namespace, labels))
-        refusal = conditions.get_condition(get_mapping(workload, "status"), "ReplicaFailure")
-        shortage = pod_health.find_shortage(health, refusal.get("message") or "")
+        shortage = pod_health.find_deployment_shortage(health, get_mapping(workload, "status"))
         if shortage and shortage.lacks_room:
             return True
     return False

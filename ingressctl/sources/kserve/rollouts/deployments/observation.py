@@ -15,7 +15,7 @@ from ingressctl.core import naming
 from ingressctl.core.kinds import DEPLOYMENT, POD
 from ingressctl.core.model import Service
 from ingressctl.core.results.outcome import Outcome
-from ingressctl.core.status import conditions, workload_progress
+from ingressctl.core.status import workload_progress
 from ingressctl.sources.kserve.inferenceservice.errors import ComponentError
 from ingressctl.sources.kserve.inferenceservice.phase_result import ComponentsResult
 from ingressctl.sources.kserve.inferenceservice.reconcile_state import StatusDraft
@@ -97,8 +97,7 @@ def _explain(
 ) -> Wait:
     if health.is_crashed:
         return Wait(Reason.CRASHED, f"{subject} after a crash")
-    refusal = conditions.get_condition(status, "ReplicaFailure").get("message") or ""
-    shortage = pod_health.find_shortage(health, refusal)
+    shortage = pod_health.find_deployment_shortage(health, status)
     if has_started:
         return Wait(Reason.UNAVAILABLE, f"{subject}: {shortage}" if shortage else subject)
     if shortage and workload_progress.count_pods({"status": status}):  # an earlier model's pod

@@ -10,7 +10,7 @@ from ingressctl.api.kserve.rollouts import Progress
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, labels_of, uid_of
 from ingressctl.core.kinds import POD, SCALED_OBJECT
-from ingressctl.core.status import conditions, workload_progress
+from ingressctl.core.status import workload_progress
 from ingressctl.rollouts import room
 from ingressctl.rollouts.pools import Pool, Sizing, Split, count_part
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
@@ -176,7 +176,6 @@ def read_deployment(scope: ServiceScope, name: str) -> Pool:
     """Return the pods of a Deployment."""
     deployment = scope.get_deployment(name)
     pods = scope.reader.list(POD, scope.service.namespace, {"app": f"isvc.{name}"})
-    refusal = conditions.get_condition(get_mapping(deployment, "status"), "ReplicaFailure")
     ready, desired = workload_progress.count_pods(deployment), get_mapping(deployment, "spec")
     health = pod_health.add_stall(pod_health.observe(pods), pods, scope.reader, scope.now)
     if pods:  # a command may not have read them
@@ -187,7 +186,7 @@ def read_deployment(scope: ServiceScope, name: str) -> Pool:
         ready=ready,
         placed=max(placed, ready),
         desired=desired.get("replicas", _count_requested(deployment)),
-        shortage=pod_health.find_shortage(health, refusal.get("message") or ""),
+        shortage=pod_health.find_deployment_shortage(health, get_mapping(deployment, "status")),
         terminating=overdue,
         failure=pod_health.find_start_failure(pods),
         is_stopped=desired.get("replicas") == 0 and not has_keda,

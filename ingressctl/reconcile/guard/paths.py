@@ -14,23 +14,33 @@ from ingressctl.reconcile.guard.replay import Replay
 from ingressctl.sources.kserve.common import configuration
 
 
-def find_lost_hosts(obj: Raw, before: Replay, after: Replay) -> frozenset[str]:
-    """Return the host of the reported URL, if only the settings of `before` give it its path."""
+def find_change(before: Replay, after: Replay) -> tuple[str, str] | None:
+    """Return the accepted and the new template, if they differ and both settings are valid."""
+    try:
+        old, new = _read_template(before), _read_template(after)
+    except ConfigError:  # the routes stay as they are
+        return None
+    return (old, new) if old != new else None
+
+
+def find_lost_hosts(obj: Raw, old: str, new: str) -> frozenset[str]:
+    """Return the host of the reported URL, if only the template `old` gives it its path."""
     path = urlsplit(hosts.read_reported_url(obj)).path.rstrip("/")
     try:
-        is_lost = bool(path) and _render(obj, before) == path != _render(obj, after)
-    except (ConfigError, naming.InvalidNameError):  # the routes stay as they are
+        is_lost = bool(path) and _render(obj, old) == path != _render(obj, new)
+    except naming.InvalidNameError:  # the routes stay as they are
         return frozenset()
     return hosts.read_reported_host(obj) if is_lost and not is_paused(obj) else frozenset()
 
 
-def _render(obj: Raw, view: Replay) -> str:
+def _read_template(view: Replay) -> str:
     try:
-        template = configuration.load_ingress(
-            Reader(view, view.settings, providers={})
-        ).pathTemplate
+        return configuration.load_ingress(Reader(view, view.settings, providers={})).pathTemplate
     finally:
         view.forget_derived_values()
+
+
+def _render(obj: Raw, template: str) -> str:
     ref = ref_of(obj)
     path = template and naming.render_path(template, name=ref.name, namespace=ref.namespace)
     return path and naming.normalize_path(path).rstrip("/")

@@ -93,6 +93,7 @@ class Protector:
         self._changes_knative_gateways = previous.gateways != current.gateways
         self._added = gateways.list_added(self._before, self._current) if self._before else {}
         self._dropped = gateways.list_added(self._current, self._before) if self._before else {}
+        self._path_change = paths.find_change(self._before, self._current) if self._before else None
         self._keeps_class = previous.has_same_ingress_class(current)
         self._keeps_local_gateway = previous.has_same_local_gateway(current)
 
@@ -205,8 +206,8 @@ class Protector:
         moved = addresses.find_lost_hosts(obj, old, new, reader)
         if self._before is not None and recovery.is_pending(obj, new.outcome):
             moved |= addresses.predict_lost_hosts(obj, self._before, self._current, reader)
-        if self._before is not None:
-            moved |= paths.find_lost_hosts(obj, self._before, self._current)
+        if self._path_change:
+            moved |= paths.find_lost_hosts(obj, *self._path_change)
         return moved
 
     def _loses_local_gateway(self, obj: Raw) -> bool:

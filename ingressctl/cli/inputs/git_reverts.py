@@ -24,7 +24,10 @@ def find(
     current: Iterable[Document],
     earlier: Iterable[Iterable[Document]],
 ) -> frozenset[Ref]:
-    """Return those for which that matters. `earlier` is read only while one of them is left."""
+    """Return the edited objects that match a version in `earlier`, where that changes a finding.
+
+    Each earlier commit costs a build, so they are read only until every object has matched.
+    """
     edited = {item.ref for item in overlaid.inputs if _does_revert_matter(item, reader)}
     edited = edited or _list_edited_settings(overlaid, reader)
     refs = ((item, ref_of(item.obj)) for item in (current if edited else ()))

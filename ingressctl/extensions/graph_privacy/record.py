@@ -15,7 +15,7 @@ from ingressctl.core.status.route_status import PRIVATE_STEPS_ANNOTATION
 
 
 class Target(NamedTuple):
-    """What a step calls: an InferenceService, an InferenceGraph, or the Service in its URL."""
+    """The InferenceService, InferenceGraph or Service that a graph's step calls."""
 
     kind: str
     namespace: str

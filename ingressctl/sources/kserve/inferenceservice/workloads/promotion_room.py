@@ -65,7 +65,7 @@ def exchange(
 
 
 def _set_unavailable(result: ComponentsResult, ref: Ref, pods: int) -> None:
-    """Kubernetes would keep the old pods until three quarters of the predictor's are ready."""
+    """Set the predictor's `maxUnavailable`, whose default would keep its old pods running."""
 
     def update(body: Raw) -> Raw:
         if not pods or get_text(body, "spec", "strategy", "type") == "Recreate":

@@ -34,7 +34,7 @@ from ingressctl.plan.routing.host_index import ANY_HOST, list_host_patterns
 from ingressctl.plan.simulate import engine, prediction
 from ingressctl.reconcile import pipeline, registry
 from ingressctl.reconcile.diff import sync_and_prune
-from ingressctl.sources.kserve.checks import internal_domain
+from ingressctl.sources.kserve.checks.exposure import internal_domain
 from ingressctl.sources.kserve.inferenceservice import readiness
 
 UNRESOLVED_STEP_CODE = codes.STEP_TARGET_UNAVAILABLE

@@ -36,14 +36,10 @@ from ingressctl.core.source.interface import (
 from ingressctl.core.source.permissions import OBJECTS, WORKLOADS, WRITES, PolicyRule
 from ingressctl.core.source.pod_mutation import PODS, PodMutator
 from ingressctl.sources.kserve import admission
-from ingressctl.sources.kserve.checks import (
-    access,
-    configuration,
-    replacement,
-    rollouts,
-    runner,
-    visibility,
-)
+from ingressctl.sources.kserve.checks import runner
+from ingressctl.sources.kserve.checks.exposure import access, visibility
+from ingressctl.sources.kserve.checks.platform import configuration, replacement
+from ingressctl.sources.kserve.checks.rollout_plans import rollouts
 from ingressctl.sources.kserve.common import configuration as config
 from ingressctl.sources.kserve.common import (
     deployment_modes,

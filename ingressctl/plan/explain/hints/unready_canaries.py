@@ -12,7 +12,7 @@ from ingressctl.core.snapshot import Reader
 from ingressctl.finding_codes import codes
 from ingressctl.plan.explain.hints import addressees
 from ingressctl.plan.explain.hints.hint import Hint
-from ingressctl.sources.kserve.checks import rollout_results
+from ingressctl.sources.kserve.checks.rollout_plans import rollout_results
 
 
 def explain_tag(service: InferenceService, tag: str) -> Hint | None:

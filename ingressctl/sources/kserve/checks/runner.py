@@ -9,38 +9,39 @@ from ingressctl.api.schemas import unknown_fields
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.source import field_findings
 from ingressctl.core.source.checks import CheckContext
-from ingressctl.sources.kserve.checks import (
+from ingressctl.sources.kserve.checks import edits, graphs, ineffective_settings, language_models
+from ingressctl.sources.kserve.checks.context import extend_context
+from ingressctl.sources.kserve.checks.exposure import (
     access,
-    canaries,
     class_hosts,
-    comparisons,
-    configuration,
-    container_ports,
-    edits,
-    gateway_settings,
-    graphs,
-    handover,
     https,
-    images,
-    in_cluster_split,
-    ineffective_settings,
+    names,
+    tenants,
+    visibility,
+)
+from ingressctl.sources.kserve.checks.platform import (
+    configuration,
+    gateway_settings,
+    handover,
     installation,
     kserve_extensions,
     kserve_release,
-    kserve_workloads,
-    language_models,
-    names,
-    predictor_hosts,
-    renames,
-    rollouts,
-    scaling,
-    stranded_services,
-    tags,
-    tenants,
-    timeouts,
-    visibility,
 )
-from ingressctl.sources.kserve.checks.context import extend_context
+from ingressctl.sources.kserve.checks.rollout_plans import comparisons, rollouts, stranded_services
+from ingressctl.sources.kserve.checks.traffic_splits import (
+    canaries,
+    in_cluster_split,
+    predictor_hosts,
+    tags,
+)
+from ingressctl.sources.kserve.checks.workloads import (
+    container_ports,
+    images,
+    kserve_workloads,
+    renames,
+    scaling,
+    timeouts,
+)
 from ingressctl.sources.kserve.common import deployment_modes
 
 _CHECKS = (

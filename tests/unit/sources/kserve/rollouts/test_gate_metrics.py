@@ -10,7 +10,7 @@ from ingressctl.api.kserve.rollouts import PLAN_ANNOTATION
 from ingressctl.api.records import replace
 from ingressctl.core import findings
 from ingressctl.core.results.outcome import Outcome
-from ingressctl.sources.kserve.checks import rollout_results
+from ingressctl.sources.kserve.checks.rollout_plans import rollout_results
 from ingressctl.sources.kserve.rollouts import gate_metrics
 from tests.unit.sources.kserve.inferenceservice import builders
 from tests.unit.sources.kserve.rollouts.knative_objects import (

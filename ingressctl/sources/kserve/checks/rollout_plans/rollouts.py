@@ -16,8 +16,8 @@ from ingressctl.sources.kserve.checks.context import KServeContext
 from ingressctl.sources.kserve.rollouts import target
 
 if TYPE_CHECKING:
-    from ingressctl.sources.kserve.checks import (
-        canary_sizes,
+    from ingressctl.sources.kserve.checks import canary_sizes
+    from ingressctl.sources.kserve.checks.rollout_plans import (
         grpc_gates,
         plan_obstacles,
         rollout_results,
@@ -25,10 +25,12 @@ if TYPE_CHECKING:
     from ingressctl.sources.kserve.edit_rules import rollout_outages
 else:
     canary_sizes = DeferredModule("ingressctl.sources.kserve.checks.canary_sizes")
-    grpc_gates = DeferredModule("ingressctl.sources.kserve.checks.grpc_gates")
-    plan_obstacles = DeferredModule("ingressctl.sources.kserve.checks.plan_obstacles")
+    grpc_gates = DeferredModule("ingressctl.sources.kserve.checks.rollout_plans.grpc_gates")
+    plan_obstacles = DeferredModule("ingressctl.sources.kserve.checks.rollout_plans.plan_obstacles")
     rollout_outages = DeferredModule("ingressctl.sources.kserve.edit_rules.rollout_outages")
-    rollout_results = DeferredModule("ingressctl.sources.kserve.checks.rollout_results")
+    rollout_results = DeferredModule(
+        "ingressctl.sources.kserve.checks.rollout_plans.rollout_results"
+    )
 
 _review = plan_obstacles.review  # named here, so that the webhook loads it at startup
 

@@ -10,7 +10,7 @@ from ingressctl.api.kserve.rollouts import PLAN_ANNOTATION
 from ingressctl.api.refs import Raw, annotations_of
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader, Snapshot
-from ingressctl.sources.kserve.checks import config_edits
+from ingressctl.sources.kserve.checks.rollout_plans import config_edits
 from ingressctl.sources.kserve.edit_rules import plan_copies, versions
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
 from ingressctl.sources.kserve.rollouts import acceptance, gate_metrics, obstacles, scopes

@@ -23,8 +23,8 @@ from ingressctl.core.source import visibility_mistakes
 from ingressctl.core.source.cluster_local import has_any_local_label
 from ingressctl.core.source.visibility_mistakes import LabeledObject
 from ingressctl.extensions import enforceability
-from ingressctl.sources.kserve.checks import access, internal_domain
 from ingressctl.sources.kserve.checks.context import KServeContext
+from ingressctl.sources.kserve.checks.exposure import access, internal_domain
 from ingressctl.sources.kserve.common import configuration, deployment_modes
 from ingressctl.sources.kserve.inferencegraph.scope import resolve_mode
 from ingressctl.sources.kserve.inferenceservice import views

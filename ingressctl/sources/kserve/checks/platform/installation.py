@@ -22,8 +22,8 @@ from ingressctl.core.source.installation import (
 )
 from ingressctl.core.source.permissions import OBJECTS, WORKLOADS, WRITES
 from ingressctl.finding_codes import codes
-from ingressctl.sources.kserve.checks import handover
 from ingressctl.sources.kserve.checks.context import KServeContext
+from ingressctl.sources.kserve.checks.platform import handover
 from ingressctl.sources.kserve.common import configuration, deployment_modes, gateways, models
 from ingressctl.sources.kserve.pods.names import SERVICE_LABEL
 

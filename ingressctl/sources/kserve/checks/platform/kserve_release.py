@@ -22,8 +22,8 @@ from ingressctl.api.refs import Ref, format_annotation_path
 from ingressctl.core.kinds import SERVICE, VIRTUAL_SERVICE
 from ingressctl.core.results.outcome import Finding
 from ingressctl.sources.kserve import admission
-from ingressctl.sources.kserve.checks import recorded_modes
 from ingressctl.sources.kserve.checks.context import KServeContext
+from ingressctl.sources.kserve.checks.platform import recorded_modes
 from ingressctl.sources.kserve.common import configuration, release_gaps
 from ingressctl.sources.kserve.inferenceservice import service_ports
 from ingressctl.sources.kserve.inferenceservice.views import DISABLE_AUTO_UPDATE

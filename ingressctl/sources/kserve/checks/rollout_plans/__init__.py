@@ -1,0 +1,1 @@
+"""Checks of rollout plans: whether they can run, and how they ended."""

@@ -12,8 +12,8 @@ from collections.abc import Iterable, Iterator
 from typing import Literal
 
 from ingressctl.api import containers
-from ingressctl.api.formats import urls
 from ingressctl.api.formats.mappings import get_list, get_mapping, get_text, list_items
+from ingressctl.api.formats.network import urls
 from ingressctl.api.kinds import (
     CONFIG_MAP,
     DOMAIN_MAPPING,

@@ -7,7 +7,7 @@ from collections.abc import Mapping
 
 from ingressctl.api.formats.annotation_values import InvalidValueError, parse_boolean
 from ingressctl.api.formats.mappings import get_mapping
-from ingressctl.api.formats.url_paths import is_path_prefix
+from ingressctl.api.formats.network.url_paths import is_path_prefix
 from ingressctl.api.records import Record
 from ingressctl.api.refs import Raw, format_annotation_path
 from ingressctl.api.refusals import FieldError

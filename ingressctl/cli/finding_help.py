@@ -9,7 +9,7 @@ from importlib import resources
 from pathlib import Path
 
 from ingressctl import finding_codes
-from ingressctl.api.formats import manual_pages, spelling
+from ingressctl.api.formats.messages import manual_pages, spelling
 from ingressctl.cli.exit_status import CommandError
 from ingressctl.cli.output import layout
 from ingressctl.cli.output.console import Colorizer, Printer

@@ -18,7 +18,7 @@ from typer.core import TyperCommand, TyperGroup
 from typer.main import get_command
 
 from ingressctl import __version__
-from ingressctl.api.formats import pydantic_errors, terminal_text
+from ingressctl.api.formats.messages import pydantic_errors, terminal_text
 from ingressctl.cli import help_format, process_setup, suggestions, typer_completion
 from ingressctl.cli.exit_status import CommandError
 

@@ -15,9 +15,9 @@ from typing import Literal
 
 from ingressctl.api import calls
 from ingressctl.api.calls import Call
-from ingressctl.api.formats import urls
 from ingressctl.api.formats.mappings import get_mapping, get_text, list_items
-from ingressctl.api.formats.spelling import build_word_pattern
+from ingressctl.api.formats.messages.spelling import build_word_pattern
+from ingressctl.api.formats.network import urls
 from ingressctl.api.knative import keys
 from ingressctl.api.kserve import route_labels
 from ingressctl.api.kserve.derived_names import ALIAS_SUFFIX, APP_PREFIX

@@ -6,7 +6,7 @@ import shlex
 from string import Formatter
 
 import ingressctl.finding_codes.codes  # noqa: F401 - defines every code, and is never deferred
-from ingressctl.api.formats import manual_pages
+from ingressctl.api.formats.messages import manual_pages
 from ingressctl.api.limits import shorten
 from ingressctl.core import finding_facts
 from ingressctl.core.results.outcome import Finding, Level

@@ -8,7 +8,7 @@ from functools import lru_cache
 from urllib.parse import quote
 
 from ingressctl.api import dns
-from ingressctl.api.formats import gotemplate
+from ingressctl.api.formats.go import gotemplate
 from ingressctl.api.kserve.template_fields import DOMAIN_MAPS, DOMAIN_STRINGS, PATH_STRINGS
 
 

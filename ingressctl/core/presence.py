@@ -9,8 +9,8 @@ from __future__ import annotations
 import bisect
 from collections.abc import Collection, Iterable, Iterator
 
-from ingressctl.api.formats import spelling
 from ingressctl.api.formats.mappings import get_mapping
+from ingressctl.api.formats.messages import spelling
 from ingressctl.api.refs import Kind, Raw, Ref, controller_of, owner_of, ref_of, uid_of
 from ingressctl.core.kinds import (
     ARGO_APPLICATION,

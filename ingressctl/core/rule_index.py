@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 from typing import Generic, Protocol, TypeVar
 
-from ingressctl.api.formats import regex_samples
+from ingressctl.api.formats.regexes import regex_samples
 from ingressctl.core.model import HeaderMatch, Match
 
 _T = TypeVar("_T")

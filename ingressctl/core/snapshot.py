@@ -13,7 +13,7 @@ from functools import lru_cache
 from typing import TYPE_CHECKING, Any, NamedTuple, TypeVar
 
 from ingressctl.api.calls import DECLARING_KINDS, Call, CallIndex
-from ingressctl.api.formats.budget import Budget
+from ingressctl.api.formats.go.budget import Budget
 from ingressctl.api.kinds import INFERENCE_SERVICE
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Kind as Kind  # noqa: PLC0414 - re-exported for users of Snapshot

@@ -15,7 +15,7 @@ from dataclasses import dataclass
 from functools import cached_property
 from typing import Literal
 
-from ingressctl.api.formats import re2
+from ingressctl.api.formats.regexes import re2
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Ref
 from ingressctl.core.cors import ANY_ORIGIN

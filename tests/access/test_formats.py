@@ -6,7 +6,7 @@ import msgspec
 import pytest
 
 from ingressctl.api.access import credentials, settings
-from ingressctl.api.formats import key_servers
+from ingressctl.api.formats.network import key_servers
 from ingressctl.core.access import policy
 from ingressctl.core.model import Access, Jwt, RateLimit
 from tests.access import builders

@@ -5,7 +5,7 @@ from functools import cache
 from typing import NamedTuple
 
 from ingressctl.api.formats.mappings import get_mapping, get_text
-from ingressctl.api.formats.urls import get_host
+from ingressctl.api.formats.network.urls import get_host
 from ingressctl.api.kserve.inferenceservices import MODE_ANNOTATION
 from ingressctl.api.refs import controller_of, ref_of, uid_of
 from tests.advice import edits, observation, settings

@@ -7,7 +7,7 @@ import re
 import pytest
 import yaml
 
-from ingressctl.api.formats import terminal_text
+from ingressctl.api.formats.messages import terminal_text
 from ingressctl.cluster.telemetry import logs
 from tests.cli.cli_runner import run
 from tests.unit.plan.checks import objects

@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from ingressctl.api.formats import field_paths, spelling
+from ingressctl.api.formats.messages import field_paths, spelling
 from ingressctl.cli import main
 from tests.cli.cli_runner import run
 from tests.cli.repository.files import commit, write

@@ -4,7 +4,7 @@ import json
 
 import pytest
 
-from ingressctl.api.formats import certificates
+from ingressctl.api.formats.network import certificates
 from ingressctl.cluster.pki import self_signed
 from ingressctl.core.routing import self_signed_names
 from tests import tls

@@ -18,7 +18,8 @@ from pydantic import (
 from pydantic_core import from_json
 
 from ingressctl.api import dns
-from ingressctl.api.formats import key_servers, pydantic_errors
+from ingressctl.api.formats.messages import pydantic_errors
+from ingressctl.api.formats.network import key_servers
 from ingressctl.api.kserve.closed_model import ClosedModel
 
 _PREFIX = "ingressctl.dev/"

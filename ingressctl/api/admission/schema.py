@@ -12,8 +12,8 @@ from typing import Any, TypeVar
 from pydantic import BaseModel, ValidationError
 from pydantic_core import ErrorDetails
 
-from ingressctl.api.formats import pydantic_errors, type_advice
 from ingressctl.api.formats.mappings import get_mapping
+from ingressctl.api.formats.messages import pydantic_errors, type_advice
 from ingressctl.api.kserve.inferenceservices import FRAMEWORKS
 from ingressctl.api.refs import Raw
 from ingressctl.api.refusals import FieldError, take_errors

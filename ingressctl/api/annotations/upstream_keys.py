@@ -9,7 +9,7 @@ from __future__ import annotations
 import re
 from functools import lru_cache
 
-from ingressctl.api.formats import spelling
+from ingressctl.api.formats.messages import spelling
 
 _NAMES_BY_DOMAIN = {
     "autoscaling.knative.dev": (

@@ -7,8 +7,8 @@ from collections.abc import Callable, Iterator, Mapping
 from dataclasses import fields
 from typing import Any
 
-from ingressctl.api.formats import go_values
-from ingressctl.api.formats.go_values import format_duration
+from ingressctl.api.formats.go import go_values
+from ingressctl.api.formats.go.go_values import format_duration
 from ingressctl.api.kserve.configmaps import ConfigError
 from ingressctl.api.records import Record
 

@@ -7,7 +7,7 @@ from collections.abc import Callable, Iterator, Mapping
 from functools import lru_cache
 from typing import NamedTuple, TypeVar
 
-from ingressctl.api.formats import go_values
+from ingressctl.api.formats.go import go_values
 from ingressctl.api.knative.autoscaler_config import (
     HPA,
     KPA,

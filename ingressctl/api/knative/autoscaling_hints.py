@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 
-from ingressctl.api.formats import spelling
+from ingressctl.api.formats.messages import spelling
 from ingressctl.api.knative.autoscaler_config import HPA, KPA
 from ingressctl.api.knative.autoscaling import PREFIX, Annotations, list_spellings
 

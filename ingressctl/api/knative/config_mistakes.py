@@ -8,7 +8,7 @@ from dataclasses import fields
 import yaml
 
 from ingressctl.api import dns
-from ingressctl.api.formats import spelling
+from ingressctl.api.formats.messages import spelling
 from ingressctl.api.knative import (
     autoscaler_config,
     autoscaling_hints,

@@ -12,8 +12,8 @@ from typing import Any, Literal
 import msgspec
 
 from ingressctl.api import kinds
-from ingressctl.api.formats import msgspec_errors
 from ingressctl.api.formats.mappings import get_mapping, list_items
+from ingressctl.api.formats.messages import msgspec_errors
 from ingressctl.api.observed_generation import get_generation, is_observed
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Kind, Owner, Raw, Ref, annotations_of, labels_of, owner_of

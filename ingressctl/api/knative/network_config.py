@@ -12,7 +12,7 @@ from typing import TypeVar
 
 import yaml
 
-from ingressctl.api.formats import gotemplate
+from ingressctl.api.formats.go import gotemplate
 from ingressctl.api.knative import serving_config
 from ingressctl.api.knative.serving_config import ConfigKeyError, parse_boolean
 from ingressctl.api.kserve.configmaps import EXAMPLE_KEY, ConfigError

@@ -5,7 +5,7 @@ from __future__ import annotations
 import math
 from collections.abc import Mapping
 
-from ingressctl.api.formats import go_values
+from ingressctl.api.formats.go import go_values
 from ingressctl.api.formats.mappings import omit_empty
 from ingressctl.api.knative.config_values import parse_choice, parse_seconds
 from ingressctl.api.knative.serving_config import ConfigKeyError, parse_boolean

@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
-from ingressctl.api.formats import go_values, gotemplate, quantities
+from ingressctl.api.formats import quantities
+from ingressctl.api.formats.go import go_values, gotemplate
 from ingressctl.api.kserve.configmaps import ConfigError
 from ingressctl.api.records import Record
 

@@ -6,7 +6,7 @@ from typing import Any
 
 from pydantic import BaseModel, ConfigDict, model_validator
 
-from ingressctl.api.formats import spelling
+from ingressctl.api.formats.messages import spelling
 
 
 class ClosedModel(BaseModel):

@@ -19,7 +19,8 @@ import yaml
 from pydantic import BaseModel, ValidationError
 
 from ingressctl.api import dns
-from ingressctl.api.formats import gotemplate, spelling
+from ingressctl.api.formats.go import gotemplate
+from ingressctl.api.formats.messages import spelling
 from ingressctl.api.kserve import configmaps, pod_config
 from ingressctl.api.kserve.configmaps import EXAMPLE_KEY, ConfigError
 from ingressctl.api.kserve.template_fields import DOMAIN_MAPS, DOMAIN_STRINGS, PATH_STRINGS

@@ -25,7 +25,10 @@ from pydantic import (
 )
 
 from ingressctl.api import dns, gateway_features
-from ingressctl.api.formats import gotemplate, key_servers, pydantic_errors, quantities, url_paths
+from ingressctl.api.formats import quantities
+from ingressctl.api.formats.go import gotemplate
+from ingressctl.api.formats.messages import pydantic_errors
+from ingressctl.api.formats.network import key_servers, url_paths
 from ingressctl.api.kserve.cors import CorsConfig
 from ingressctl.api.kserve.inferenceservices import SOURCE_URI_ANNOTATION
 from ingressctl.api.kserve.tenants import TenantPolicy

@@ -12,8 +12,8 @@ from typing import Any, Literal
 
 import msgspec
 
-from ingressctl.api.formats import integers
-from ingressctl.api.formats.integers import Int32, Int64
+from ingressctl.api.formats.go import integers
+from ingressctl.api.formats.go.integers import Int32, Int64
 from ingressctl.api.records import replace
 
 GROUP = "serving.kserve.io"

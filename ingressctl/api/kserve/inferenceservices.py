@@ -11,9 +11,9 @@ from typing import Any
 
 import msgspec
 
-from ingressctl.api.formats import msgspec_errors
-from ingressctl.api.formats.integers import Int32, Int64
+from ingressctl.api.formats.go.integers import Int32, Int64
 from ingressctl.api.formats.mappings import get_mapping
+from ingressctl.api.formats.messages import msgspec_errors
 from ingressctl.api.kinds import CLUSTER_SERVING_RUNTIME, SERVING_RUNTIME
 from ingressctl.api.refs import MAPPINGS, Owner, Raw, Ref, annotations_of, kind_of, owner_of, ref_of
 

@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator
 from itertools import pairwise
 
-from ingressctl.api.formats import masking
 from ingressctl.api.formats.mappings import get_list, get_mapping, get_text
+from ingressctl.api.formats.messages import masking
 from ingressctl.api.refs import Raw
 
 _MODEL_FLAGS = ("--model_id", "--model")

@@ -14,8 +14,10 @@ import yaml
 
 from ingressctl.api import dns
 from ingressctl.api.comparison import criteria
-from ingressctl.api.formats import durations, msgspec_errors, promql
+from ingressctl.api.formats import promql
 from ingressctl.api.formats.annotation_values import InvalidValueError
+from ingressctl.api.formats.go import durations
+from ingressctl.api.formats.messages import msgspec_errors
 
 PLACEHOLDERS = ("namespace", "name", "canary", "stable")
 MAX_LENGTH = 16_384

@@ -13,7 +13,7 @@ from itertools import islice
 from typing import Any, NamedTuple
 
 from ingressctl.api import limits
-from ingressctl.api.formats import spelling
+from ingressctl.api.formats.messages import spelling
 from ingressctl.api.kserve.inferenceservices import FRAMEWORKS
 from ingressctl.api.kserve.models import inferencegraphs as graphs
 from ingressctl.api.kserve.models import inferenceservices as models

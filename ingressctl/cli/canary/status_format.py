@@ -6,7 +6,8 @@ import re
 from collections.abc import Iterator, Sequence
 from typing import Any
 
-from ingressctl.api.formats import go_values, request_metrics
+from ingressctl.api.formats import request_metrics
+from ingressctl.api.formats.go import go_values
 from ingressctl.api.formats.request_metrics import Usage
 from ingressctl.api.kserve.inferenceservices import KIND as INFERENCE_SERVICE
 from ingressctl.api.kserve.inferenceservices import InferenceService

@@ -8,7 +8,7 @@ from typing import Annotated, Any, Literal
 
 import typer
 
-from ingressctl.api.formats import terminal_text
+from ingressctl.api.formats.messages import terminal_text
 from ingressctl.cli import diagnostics, options, typer_completion
 from ingressctl.cli.exit_status import CommandError
 

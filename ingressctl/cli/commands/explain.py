@@ -6,7 +6,7 @@ from typing import Annotated, Literal
 
 import typer
 
-from ingressctl.api.formats import manual_pages
+from ingressctl.api.formats.messages import manual_pages
 from ingressctl.cli import diagnostics, finding_help, gateway_flags, options
 from ingressctl.cli.inputs import command_context
 from ingressctl.cli.tracing import graph_walks, request_flags, trace_report

@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING, Annotated
 
 import typer
 
-from ingressctl.api.formats import terminal_text
+from ingressctl.api.formats.messages import terminal_text
 from ingressctl.api.switches import Switch
 from ingressctl.cli import options
 from ingressctl.cli.exit_status import ERROR, CommandError, Problem

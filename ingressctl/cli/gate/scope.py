@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from pathlib import PurePath
 
-from ingressctl.api.formats.spelling import format_list
+from ingressctl.api.formats.messages.spelling import format_list
 from ingressctl.api.refs import ref_of
 from ingressctl.cli.output.console import MAX_LISTED_OBJECTS, Printer, pluralize
 from ingressctl.core.results.outcome import Finding

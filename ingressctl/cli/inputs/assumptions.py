@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from contextlib import suppress
 
-from ingressctl.api.formats.spelling import format_list
+from ingressctl.api.formats.messages.spelling import format_list
 from ingressctl.api.kserve.configmaps import ConfigError
 from ingressctl.cli.inputs.controller_setup import Layer
 from ingressctl.cli.output.console import Printer

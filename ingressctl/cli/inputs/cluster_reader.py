@@ -6,7 +6,7 @@ from collections.abc import Iterable, Iterator
 from itertools import repeat
 from typing import TYPE_CHECKING, get_args
 
-from ingressctl.api.formats import durations
+from ingressctl.api.formats.go import durations
 from ingressctl.api.knative import keys
 from ingressctl.api.records import Record, replace
 from ingressctl.api.refs import Raw, kind_of

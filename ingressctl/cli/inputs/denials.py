@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 from typing import TYPE_CHECKING
 
-from ingressctl.api.formats.spelling import format_list
+from ingressctl.api.formats.messages.spelling import format_list
 from ingressctl.cli.output.console import Printer
 from ingressctl.core.kinds import CONFIG_MAP
 from ingressctl.reconcile.resources import kind_names, kinds

@@ -5,9 +5,9 @@ from __future__ import annotations
 import re
 from typing import TYPE_CHECKING
 
-from ingressctl.api.formats import masking
 from ingressctl.api.formats.mappings import omit_empty, omit_keys
 from ingressctl.api.formats.merge_patch import build_merge_patch
+from ingressctl.api.formats.messages import masking
 from ingressctl.api.kserve import known_settings
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, annotations_of, labels_of

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 
 from ingressctl.api import dns
-from ingressctl.api.formats import certificates
+from ingressctl.api.formats.network import certificates
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.cli import options

@@ -12,8 +12,8 @@ from typing import TYPE_CHECKING, Any, TextIO
 
 import orjson
 
-from ingressctl.api.formats import field_paths, manual_pages, terminal_text
-from ingressctl.api.formats.spelling import format_list
+from ingressctl.api.formats.messages import field_paths, manual_pages, terminal_text
+from ingressctl.api.formats.messages.spelling import format_list
 from ingressctl.api.records import Record
 from ingressctl.cli.exit_status import Problem
 from ingressctl.cli.options import OutputFlags, Threshold

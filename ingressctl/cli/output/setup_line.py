@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 from itertools import filterfalse
 
-from ingressctl.api.formats.spelling import format_list
+from ingressctl.api.formats.messages.spelling import format_list
 from ingressctl.core import finding_facts
 from ingressctl.core.results.outcome import Finding
 from ingressctl.finding_codes import codes

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from ingressctl.api.formats import terminal_text
+from ingressctl.api.formats.messages import terminal_text
 from ingressctl.cli.exit_status import CommandError
 from ingressctl.cli.output import jsonpath
 from ingressctl.cli.output.console import Printer

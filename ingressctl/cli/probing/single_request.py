@@ -9,7 +9,7 @@ from typing import Any
 from yarl import URL
 
 from ingressctl.api.comparison.responses import Response
-from ingressctl.api.formats import masking
+from ingressctl.api.formats.messages import masking
 from ingressctl.api.records import Record, replace
 from ingressctl.cli import gateway_flags
 from ingressctl.cli.exit_status import CommandError

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator, Mapping
 
-from ingressctl.api.formats.spelling import build_word_pattern
+from ingressctl.api.formats.messages.spelling import build_word_pattern
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Ref
 from ingressctl.cli import command_state

@@ -11,7 +11,7 @@ from collections.abc import Awaitable, Callable, Iterator, Mapping, Sequence
 from http import HTTPStatus
 from typing import NamedTuple
 
-from ingressctl.api.formats import urls
+from ingressctl.api.formats.network import urls
 from ingressctl.cluster.autoscaler import pod_stats
 from ingressctl.cluster.autoscaler.pod_stats import PodStat
 from ingressctl.core.results.scaling import (

@@ -5,7 +5,7 @@ from __future__ import annotations
 import logging
 from collections.abc import Collection, Mapping, Sequence
 
-from ingressctl.api.formats.spelling import format_list
+from ingressctl.api.formats.messages.spelling import format_list
 from ingressctl.api.refs import Raw, Ref, annotations_of, ref_of
 from ingressctl.cluster.telemetry.events import EventRecorder
 from ingressctl.cluster.telemetry.metrics import Metrics

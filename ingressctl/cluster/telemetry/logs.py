@@ -13,7 +13,7 @@ from typing import Any, Literal
 
 import orjson
 
-from ingressctl.api.formats import terminal_text
+from ingressctl.api.formats.messages import terminal_text
 
 LogFormat = Literal["json", "text"]
 

@@ -9,7 +9,7 @@ from collections.abc import Callable, Mapping
 from pathlib import Path
 from typing import Protocol
 
-from ingressctl.api.formats.certificates import CHAIN_FIELD, KEY_FIELD, CertificateError
+from ingressctl.api.formats.network.certificates import CHAIN_FIELD, KEY_FIELD, CertificateError
 from ingressctl.cluster.client.api_errors import ApiStatusError
 from ingressctl.cluster.client.rest import RestClient, TransportError
 from ingressctl.cluster.pki import authority, rotation

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Collection, Mapping, Sequence
 
 from ingressctl import __version__
-from ingressctl.api.formats import field_paths
+from ingressctl.api.formats.messages import field_paths
 from ingressctl.api.kserve import (
     inferenceservices,
     rollout_holds,

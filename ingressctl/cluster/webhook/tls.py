@@ -7,8 +7,8 @@ import ssl
 import tempfile
 from datetime import UTC, datetime
 
-from ingressctl.api.formats import certificates
-from ingressctl.api.formats.certificates import (
+from ingressctl.api.formats.network import certificates
+from ingressctl.api.formats.network.certificates import (
     CHAIN_FIELD,
     KEY_FIELD,
     Certificate,

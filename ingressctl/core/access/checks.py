@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator
 
 from ingressctl.api.access import credentials, settings
-from ingressctl.api.formats import key_servers
+from ingressctl.api.formats.network import key_servers
 from ingressctl.api.kserve import configmaps
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw

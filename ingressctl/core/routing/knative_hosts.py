@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 
 from ingressctl.api import dns
-from ingressctl.api.formats import gotemplate
+from ingressctl.api.formats.go import gotemplate
 from ingressctl.api.knative import network_config
 from ingressctl.api.knative.network_config import (
     HOST_MAPS,

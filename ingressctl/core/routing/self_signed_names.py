@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from ingressctl.api import dns
-from ingressctl.api.formats import certificates
+from ingressctl.api.formats.network import certificates
 from ingressctl.api.kserve import configmaps
 
 HOSTS_ANNOTATION = "ingressctl.dev/hosts"

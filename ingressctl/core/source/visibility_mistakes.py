@@ -11,7 +11,7 @@ import re
 from collections.abc import Iterator, Mapping
 from functools import lru_cache
 
-from ingressctl.api.formats import field_paths
+from ingressctl.api.formats.messages import field_paths
 from ingressctl.api.kserve.configmaps import ConfigError
 from ingressctl.api.kserve.inferenceservices import (
     CLUSTER_LOCAL,

@@ -10,8 +10,8 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import NamedTuple
 
-from ingressctl.api.formats import urls
 from ingressctl.api.formats.mappings import get_mapping, get_text, list_items
+from ingressctl.api.formats.network import urls
 from ingressctl.api.refs import Raw, annotations_of, owner_of
 from ingressctl.core.control_annotations import COMPONENT_HOSTS
 from ingressctl.core.model import Pairs

@@ -10,8 +10,8 @@ from __future__ import annotations
 
 from typing import NamedTuple
 
-from ingressctl.api.formats import urls
 from ingressctl.api.formats.mappings import get_mapping, get_text
+from ingressctl.api.formats.network import urls
 from ingressctl.api.knative import ingresses, keys
 from ingressctl.api.kserve import route_labels
 from ingressctl.api.refs import Raw, Ref, controller_ref, labels_of, ref_of

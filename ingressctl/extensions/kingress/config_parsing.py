@@ -8,7 +8,7 @@ import msgspec
 import yaml
 
 from ingressctl.api import dns
-from ingressctl.api.formats import msgspec_errors
+from ingressctl.api.formats.messages import msgspec_errors
 from ingressctl.api.kserve.configmaps import ConfigError
 from ingressctl.api.refs import Kind, Ref
 

@@ -6,7 +6,7 @@ from collections import Counter
 from collections.abc import Iterable, Iterator
 from typing import NamedTuple
 
-from ingressctl.api.formats import re2
+from ingressctl.api.formats.regexes import re2
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Ref
 from ingressctl.core.model import HeaderMatch, Match, PathMatch

@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-from ingressctl.api.formats import field_paths
+from ingressctl.api.formats.messages import field_paths
 from ingressctl.api.refs import Raw, kind_of
 from ingressctl.api.schemas import knative_fields, unknown_fields
 from ingressctl.core.source import field_findings

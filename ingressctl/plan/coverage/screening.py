@@ -12,7 +12,7 @@ from collections.abc import Iterable
 from functools import lru_cache
 
 from ingressctl.api.formats.mappings import get_mapping, get_text
-from ingressctl.api.formats.spelling import build_word_pattern
+from ingressctl.api.formats.messages.spelling import build_word_pattern
 from ingressctl.api.refs import Raw, ref_of
 from ingressctl.plan.coverage import field_rules, leaves, relations
 from ingressctl.plan.installation import controllers

@@ -11,7 +11,7 @@ from datetime import datetime
 from typing import Any
 from urllib.parse import urlsplit
 
-from ingressctl.api.formats import field_paths
+from ingressctl.api.formats.messages import field_paths
 from ingressctl.api.knative import ingresses
 from ingressctl.api.kserve.inferenceservices import KIND as INFERENCE_SERVICE
 from ingressctl.api.kserve.inferenceservices import WORKERS_PATH

@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from ingressctl.api.formats import urls
 from ingressctl.api.formats.mappings import get_text
+from ingressctl.api.formats.network import urls
 from ingressctl.api.kserve import inferenceservices
 from ingressctl.api.kserve.releases import Feature
 from ingressctl.api.refs import Ref

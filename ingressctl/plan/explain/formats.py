@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from ingressctl.api.formats import terminal_text
+from ingressctl.api.formats.messages import terminal_text
 from ingressctl.core import findings
 from ingressctl.core.access import policy
 from ingressctl.core.results.outcome import Finding

@@ -9,7 +9,7 @@ from urllib.parse import urlsplit
 
 from ingressctl.api import calls
 from ingressctl.api.annotations.tag_header import read_tag_header
-from ingressctl.api.formats import urls
+from ingressctl.api.formats.network import urls
 from ingressctl.api.kserve import configmaps, inferencegraphs, inferenceservices
 from ingressctl.api.kserve.inferencegraphs import KIND, Fallback, Spec, Step
 from ingressctl.api.records import replace

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from ingressctl.api.formats.durations import parse_seconds
+from ingressctl.api.formats.go.durations import parse_seconds
 from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.knative import serving_config
 from ingressctl.api.knative.admission import defaulting

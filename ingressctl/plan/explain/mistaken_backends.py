@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from typing import Literal
 
-from ingressctl.api.formats import spelling
+from ingressctl.api.formats.messages import spelling
 from ingressctl.api.kserve.inferenceservices import COMPONENTS
 from ingressctl.api.refs import controller_of, ref_of
 from ingressctl.core import backends

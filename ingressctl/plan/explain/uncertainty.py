@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator
 from contextlib import suppress
 
-from ingressctl.api.formats import re2
 from ingressctl.api.formats.mappings import get_list, get_text, list_items
+from ingressctl.api.formats.regexes import re2
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, controller_of, owner_of, ref_of
 from ingressctl.core.installed import find_traits

@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from typing import Any
 
 from ingressctl.api.formats.mappings import get_mapping
-from ingressctl.api.formats.spelling import format_list
+from ingressctl.api.formats.messages.spelling import format_list
 from ingressctl.api.refs import Raw, labels_of, ref_of
 from ingressctl.plan.manifests import deployer_habits
 from ingressctl.plan.manifests.last_applied import Method

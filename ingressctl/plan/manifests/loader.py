@@ -18,8 +18,9 @@ import msgspec
 import orjson
 
 from ingressctl.api import dns, limits
-from ingressctl.api.formats import integers, spelling, type_advice
+from ingressctl.api.formats.go import integers
 from ingressctl.api.formats.mappings import format_scalar, omit_keys
+from ingressctl.api.formats.messages import spelling, type_advice
 from ingressctl.api.records import Record, replace
 from ingressctl.api.refs import Raw, ref_of
 from ingressctl.api.schemas import shapes

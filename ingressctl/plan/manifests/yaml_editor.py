@@ -14,7 +14,7 @@ from typing import Any, NamedTuple
 
 from yaml import YAMLError
 
-from ingressctl.api.formats.line_diff import LineMatcher
+from ingressctl.api.formats.messages.line_diff import LineMatcher
 from ingressctl.api.refs import Raw
 from ingressctl.plan.manifests import encoding, yaml_comments, yaml_parser, yaml_spans, yaml_writer
 from ingressctl.plan.manifests.yaml_spans import Entry, Node

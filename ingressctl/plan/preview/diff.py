@@ -11,8 +11,8 @@ from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any, Literal
 
-from ingressctl.api.formats import masking
-from ingressctl.api.formats.line_diff import LineMatcher
+from ingressctl.api.formats.messages import masking
+from ingressctl.api.formats.messages.line_diff import LineMatcher
 from ingressctl.api.records import Record, replace
 from ingressctl.api.refs import Raw, Ref, controller_ref, kind_of, uid_of
 from ingressctl.core.drift import server_defaults

@@ -6,8 +6,8 @@ import re
 from collections.abc import Iterator, Mapping
 from typing import Any, Literal
 
-from ingressctl.api.formats import masking
-from ingressctl.api.formats.masking import MASK
+from ingressctl.api.formats.messages import masking
+from ingressctl.api.formats.messages.masking import MASK
 from ingressctl.api.records import Record
 from ingressctl.plan.manifests import yaml_writer
 from ingressctl.plan.preview import diff

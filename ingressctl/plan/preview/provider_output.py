@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from datetime import datetime
 
-from ingressctl.api.formats.durations import parse_seconds
+from ingressctl.api.formats.go.durations import parse_seconds
 from ingressctl.api.records import Record, replace
 from ingressctl.api.refs import Raw, Ref, owner_of, ref_of
 from ingressctl.core.kinds import SERVICE

@@ -10,7 +10,7 @@ from collections.abc import Collection, Mapping
 from typing import Any
 
 from ingressctl.api.formats.mappings import get_mapping, omit_keys
-from ingressctl.api.formats.masking import MASK
+from ingressctl.api.formats.messages.masking import MASK
 from ingressctl.api.knative import keys
 from ingressctl.api.refs import Raw
 from ingressctl.plan.manifests import last_applied

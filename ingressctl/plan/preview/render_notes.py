@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ingressctl.api.formats.mappings import get_text
-from ingressctl.api.formats.spelling import format_list
+from ingressctl.api.formats.messages.spelling import format_list
 from ingressctl.api.kserve import configmaps, inferenceservices
 from ingressctl.api.refs import Ref
 from ingressctl.core import losses

@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import NamedTuple
 
-from ingressctl.api.formats import urls
 from ingressctl.api.formats.mappings import get_mapping, list_items
+from ingressctl.api.formats.network import urls
 from ingressctl.api.records import Record, replace
 from ingressctl.api.refs import Ref
 from ingressctl.core.snapshot import Reader

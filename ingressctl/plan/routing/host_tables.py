@@ -12,7 +12,7 @@ from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping
 from itertools import chain
 
-from ingressctl.api.formats import urls
+from ingressctl.api.formats.network import urls
 from ingressctl.api.kserve import configmaps, inferencegraphs, inferenceservices
 from ingressctl.api.model_host import lists_models
 from ingressctl.api.records import replace

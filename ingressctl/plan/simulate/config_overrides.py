@@ -12,7 +12,7 @@ import json
 from collections.abc import Iterable, Mapping
 from typing import Any
 
-from ingressctl.api.formats import spelling
+from ingressctl.api.formats.messages import spelling
 from ingressctl.api.knative import config_mistakes
 from ingressctl.api.kserve import config_checks, configmaps
 from ingressctl.api.records import replace

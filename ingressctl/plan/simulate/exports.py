@@ -8,8 +8,8 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from ingressctl.api.formats import urls
 from ingressctl.api.formats.mappings import get_mapping, get_text
+from ingressctl.api.formats.network import urls
 from ingressctl.api.kserve import configmaps
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, kind_of, owner_of

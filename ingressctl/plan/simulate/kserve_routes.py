@@ -10,8 +10,8 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from datetime import datetime
 
-from ingressctl.api.formats import urls
 from ingressctl.api.formats.mappings import get_mapping, get_text
+from ingressctl.api.formats.network import urls
 from ingressctl.api.kserve import inferencegraphs
 from ingressctl.api.kserve.releases import Feature
 from ingressctl.api.records import replace

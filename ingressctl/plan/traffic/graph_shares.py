@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 from typing import NamedTuple
 
-from ingressctl.api.formats import masking
 from ingressctl.api.formats.mappings import get_list, get_mapping, get_text, list_items
+from ingressctl.api.formats.messages import masking
 from ingressctl.api.kserve import inferencegraphs
 from ingressctl.api.refs import Raw, Ref
 from ingressctl.core.snapshot import Reader

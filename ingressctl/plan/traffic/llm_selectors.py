@@ -13,7 +13,7 @@ from contextlib import suppress
 from itertools import chain
 from typing import NamedTuple
 
-from ingressctl.api.formats import re2
+from ingressctl.api.formats.regexes import re2
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Ref
 from ingressctl.core.kinds import LLM_INFERENCE_SERVICE

@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from ingressctl.api.formats import urls
 from ingressctl.api.formats.mappings import get_text
+from ingressctl.api.formats.network import urls
 from ingressctl.api.refs import Raw
 from ingressctl.core import naming
 from ingressctl.core.status import route_status

@@ -10,7 +10,7 @@ from functools import lru_cache
 from itertools import combinations, islice
 from typing import Literal, NamedTuple
 
-from ingressctl.api.formats import re2, regex_samples
+from ingressctl.api.formats.regexes import re2, regex_samples
 from ingressctl.api.records import replace
 from ingressctl.core.model import HeaderMatch, Match, PathMatch
 from ingressctl.core.rule_index import RuleIndex

@@ -9,7 +9,8 @@ from dataclasses import dataclass, field
 from functools import cache, lru_cache, partial
 from itertools import filterfalse
 
-from ingressctl.api.formats import durations, re2
+from ingressctl.api.formats.go import durations
+from ingressctl.api.formats.regexes import re2
 from ingressctl.api.refs import Ref
 from ingressctl.core import table as evaluator
 from ingressctl.core.kinds import AUTHORIZATION_POLICY, HTTP_ROUTE, INGRESS

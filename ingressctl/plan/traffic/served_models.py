@@ -9,8 +9,8 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping
 from typing import TYPE_CHECKING, NamedTuple
 
-from ingressctl.api.formats import masking
 from ingressctl.api.formats.mappings import get_list, get_mapping, get_text, list_items
+from ingressctl.api.formats.messages import masking
 from ingressctl.api.knative import names
 from ingressctl.api.knative.names import build_deployment_name
 from ingressctl.api.kserve import inferencegraphs, inferenceservices, model_names

@@ -8,7 +8,7 @@ from functools import lru_cache
 from itertools import islice
 from typing import Any, Literal
 
-from ingressctl.api.formats import durations
+from ingressctl.api.formats.go import durations
 from ingressctl.api.records import Record
 from ingressctl.core.model import External, WeightedBackend
 from ingressctl.core.table import Hop, NoRoute, Request, TableRule

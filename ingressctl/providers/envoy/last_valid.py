@@ -7,8 +7,8 @@ from contextlib import suppress
 
 import msgspec
 
-from ingressctl.api.formats import certificates
-from ingressctl.api.formats.certificates import Certificate, CertificateError
+from ingressctl.api.formats.network import certificates
+from ingressctl.api.formats.network.certificates import Certificate, CertificateError
 from ingressctl.api.refs import Ref
 from ingressctl.core.kinds import SECRET
 from ingressctl.core.values import Value

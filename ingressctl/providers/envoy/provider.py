@@ -9,7 +9,8 @@ from __future__ import annotations
 from collections.abc import Iterable
 from typing import TYPE_CHECKING
 
-from ingressctl.api.formats import certificates, request_metrics
+from ingressctl.api.formats import request_metrics
+from ingressctl.api.formats.network import certificates
 from ingressctl.api.refs import Raw
 from ingressctl.core.backend_metrics import NamedMeter
 from ingressctl.core.deferred import DeferredModule

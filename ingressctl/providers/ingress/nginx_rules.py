@@ -12,7 +12,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 
-from ingressctl.api.formats import re2
+from ingressctl.api.formats.regexes import re2
 from ingressctl.api.records import replace
 from ingressctl.core.model import (
     ACME_PATH,

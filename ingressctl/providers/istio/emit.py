@@ -12,7 +12,7 @@ from collections.abc import Iterable, Iterator
 from typing import Any
 
 from ingressctl.api import dns
-from ingressctl.api.formats import durations
+from ingressctl.api.formats.go import durations
 from ingressctl.api.formats.mappings import omit_empty
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw

@@ -8,7 +8,7 @@ from typing import Any, Literal, get_args
 import pydantic
 import yaml
 
-from ingressctl.api.formats import pydantic_errors
+from ingressctl.api.formats.messages import pydantic_errors
 from ingressctl.api.records import Record
 from ingressctl.core.kinds import Resource
 from ingressctl.core.provider import Capability

@@ -11,7 +11,7 @@ import jinja2
 import yaml
 
 from ingressctl.api import dns
-from ingressctl.api.formats import durations
+from ingressctl.api.formats.go import durations
 from ingressctl.api.refs import Raw, Ref, kind_of, ref_of
 from ingressctl.core import emitting, lowering
 from ingressctl.core.extensions import Extensions

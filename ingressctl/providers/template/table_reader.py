@@ -12,7 +12,7 @@ from typing import Any, Literal
 
 import pydantic
 
-from ingressctl.api.formats import pydantic_errors
+from ingressctl.api.formats.messages import pydantic_errors
 from ingressctl.api.observed_generation import is_outdated
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, ref_of

@@ -22,7 +22,7 @@ from urllib.parse import urlunsplit
 
 import msgspec
 
-from ingressctl.api.formats import urls
+from ingressctl.api.formats.network import urls
 from ingressctl.api.records import Record
 from ingressctl.core.model import Service
 from ingressctl.plan.explain import graph_resolver

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from ingressctl.api.formats.certificates import CHAIN_FIELD
+from ingressctl.api.formats.network.certificates import CHAIN_FIELD
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw
 from ingressctl.core.kinds import SECRET

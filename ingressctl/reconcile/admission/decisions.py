@@ -16,7 +16,7 @@ import orjson
 
 from ingressctl.api import limits
 from ingressctl.api.annotations.registry import ROUTED
-from ingressctl.api.formats import field_paths
+from ingressctl.api.formats.messages import field_paths
 from ingressctl.api.kserve import route_labels
 from ingressctl.api.records import Record, replace
 from ingressctl.api.refs import Raw, Ref, kind_of, labels_of, ref_of

@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from functools import lru_cache
 
-from ingressctl.api.formats import spelling
+from ingressctl.api.formats.messages import spelling
 from ingressctl.api.kinds import ENVOY_GATEWAY_GROUP, ENVOY_GATEWAY_POLICIES
 from ingressctl.core.kinds import INFERENCE_GRAPH, LLM_CONFIG, Resource
 from ingressctl.core.kinds import INFERENCE_SERVICE as INFERENCE_SERVICE  # noqa: PLC0414

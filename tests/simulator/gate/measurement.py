@@ -13,8 +13,8 @@ from pathlib import Path
 from random import Random
 from typing import NamedTuple
 
-from ingressctl.api.formats import urls
 from ingressctl.api.formats.mappings import get_text
+from ingressctl.api.formats.network import urls
 from ingressctl.api.refs import labels_of
 from ingressctl.core.kinds import INFERENCE_SERVICE
 from ingressctl.core.snapshot import Reader

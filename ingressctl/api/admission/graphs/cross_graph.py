@@ -15,8 +15,8 @@ from urllib.parse import urlsplit
 import msgspec
 
 from ingressctl.api import limits
-from ingressctl.api.formats import urls
 from ingressctl.api.formats.mappings import get_list, get_mapping
+from ingressctl.api.formats.network import urls
 from ingressctl.api.kserve.inferencegraphs import KIND
 from ingressctl.api.refs import Raw, Ref, kind_of, ref_of
 from ingressctl.api.refusals import FieldError

@@ -11,7 +11,7 @@ from collections.abc import Iterator
 from ingressctl.api import dns
 from ingressctl.api.admission.graphs import hints, locations, steps
 from ingressctl.api.admission.graphs.locations import StepLocation
-from ingressctl.api.formats import header_patterns
+from ingressctl.api.formats.regexes import header_patterns
 from ingressctl.api.kserve.inferencegraphs import Fallback, Retries, Spec
 from ingressctl.api.refusals import FieldError
 

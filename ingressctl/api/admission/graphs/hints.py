@@ -8,7 +8,7 @@ from __future__ import annotations
 import re
 from typing import Any
 
-from ingressctl.api.formats import durations
+from ingressctl.api.formats.go import durations
 
 _STEP = re.compile(r"spec\.nodes\..*\.steps\[\d+\]\.(\w+)(?:\.(\w+))?")
 _SECONDS = re.compile(r"spec\.(timeout|routerTimeouts\.\w+)")

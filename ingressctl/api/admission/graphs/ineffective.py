@@ -6,7 +6,8 @@ from collections.abc import Iterator
 
 from ingressctl.api.admission.graphs import conditions, locations, structure
 from ingressctl.api.admission.graphs.locations import StepLocation
-from ingressctl.api.formats import durations, spelling
+from ingressctl.api.formats.go import durations
+from ingressctl.api.formats.messages import spelling
 from ingressctl.api.kserve.inferencegraphs import Spec, Step
 from ingressctl.api.refusals import Differs, FieldError
 from ingressctl.api.switches import Switch

@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from ingressctl.api import dns
 from ingressctl.api.admission.graphs import conditions, kserve, locations
 from ingressctl.api.admission.graphs.locations import StepLocation
-from ingressctl.api.formats import urls
+from ingressctl.api.formats.network import urls
 from ingressctl.api.kserve.inferencegraphs import Node, Spec
 from ingressctl.api.refusals import Differs, FieldError
 from ingressctl.api.switches import Switch

@@ -6,7 +6,8 @@ import itertools
 from collections.abc import Sequence
 from typing import Any
 
-from ingressctl.api.formats import gotemplate, quantities
+from ingressctl.api.formats import quantities
+from ingressctl.api.formats.go import gotemplate
 from ingressctl.api.knative import names
 from ingressctl.api.knative.admission import probes, volumes
 from ingressctl.api.knative.admission.fields import Node

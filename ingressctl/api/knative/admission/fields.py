@@ -8,7 +8,8 @@ from __future__ import annotations
 from collections.abc import Callable, Collection, Iterator, Mapping
 from typing import Any, TypeVar
 
-from ingressctl.api.formats import integers, spelling, type_advice
+from ingressctl.api.formats.go import integers
+from ingressctl.api.formats.messages import spelling, type_advice
 from ingressctl.api.knative.serving_config import FEATURES, Features
 from ingressctl.api.records import Record
 from ingressctl.api.refusals import FieldError

@@ -6,7 +6,8 @@ import re
 from collections.abc import Iterator
 
 from ingressctl.api import dns
-from ingressctl.api.formats import go_values, quantities
+from ingressctl.api.formats import quantities
+from ingressctl.api.formats.go import go_values
 from ingressctl.api.knative import autoscaling, autoscaling_hints, keys
 from ingressctl.api.knative.admission.fields import Node, format_absence
 from ingressctl.api.knative.autoscaler_config import AutoscalerConfig

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ingressctl.api import limits
-from ingressctl.api.formats import field_paths
+from ingressctl.api.formats.messages import field_paths
 from ingressctl.api.knative import ingress_validation, ingresses
 from ingressctl.api.knative.admission import fields, metadata
 from ingressctl.api.knative.admission.fields import Node

@@ -10,7 +10,8 @@ from typing import Annotated, Any
 
 from pydantic import AfterValidator, BaseModel, BeforeValidator, ConfigDict, Field
 
-from ingressctl.api.formats import integers, quantities
+from ingressctl.api.formats import quantities
+from ingressctl.api.formats.go import integers
 
 PRESERVE_UNKNOWN_FIELDS: dict[str, Any] = {"x-kubernetes-preserve-unknown-fields": True}
 """The schema extension that stops the API server from pruning undeclared fields."""

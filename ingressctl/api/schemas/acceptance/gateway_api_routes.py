@@ -9,7 +9,7 @@ import re
 from collections import defaultdict
 from collections.abc import Iterator, Mapping
 
-from ingressctl.api.formats import durations
+from ingressctl.api.formats.go import durations
 from ingressctl.api.refs import Raw
 from ingressctl.api.schemas.acceptance import kubernetes
 from ingressctl.api.schemas.acceptance.kubernetes import (

@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from http import HTTPStatus
 
 from ingressctl.api.dns import is_address
-from ingressctl.api.formats import re2
+from ingressctl.api.formats.regexes import re2
 from ingressctl.api.refs import Raw
 from ingressctl.api.schemas.acceptance import istio_values, kubernetes
 from ingressctl.api.schemas.acceptance.istio_values import (

@@ -6,7 +6,7 @@ import ipaddress
 import re
 from collections.abc import Iterator
 
-from ingressctl.api.formats import durations
+from ingressctl.api.formats.go import durations
 from ingressctl.api.refs import Raw
 from ingressctl.api.schemas.acceptance.kubernetes import LABEL_VALUE
 from ingressctl.api.schemas.acceptance.schema import (

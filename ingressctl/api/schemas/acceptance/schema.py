@@ -13,7 +13,7 @@ from typing import Any, NamedTuple
 
 import orjson
 
-from ingressctl.api.formats import spelling, type_advice
+from ingressctl.api.formats.messages import spelling, type_advice
 from ingressctl.api.records import Record, replace
 from ingressctl.api.refs import Raw
 from ingressctl.api.refusals import FieldError

@@ -13,7 +13,7 @@ from collections.abc import Mapping
 import msgspec
 
 from ingressctl.api import kinds
-from ingressctl.api.formats import msgspec_errors
+from ingressctl.api.formats.messages import msgspec_errors
 from ingressctl.api.kserve.inferenceservices import FieldTypeError
 from ingressctl.api.refs import Raw, group_of, ref_of
 from ingressctl.api.schemas.shapes import (

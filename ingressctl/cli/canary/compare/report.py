@@ -16,9 +16,9 @@ from ingressctl.api.comparison.field_pairs import Absent
 from ingressctl.api.comparison.requests import format_location
 from ingressctl.api.comparison.tally import SideTotals, Tally
 from ingressctl.api.comparison.verdict import Result, Verdict, describe_interruption
-from ingressctl.api.formats import terminal_text
 from ingressctl.api.formats.mappings import get_text
-from ingressctl.api.formats.spelling import format_list
+from ingressctl.api.formats.messages import terminal_text
+from ingressctl.api.formats.messages.spelling import format_list
 from ingressctl.api.refs import Ref
 from ingressctl.cli.canary.compare.difference_log import DifferenceLog
 from ingressctl.cli.canary.compare.sides import Side

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 
-from ingressctl.api.formats import urls
+from ingressctl.api.formats.network import urls
 from ingressctl.api.kserve.inferencegraphs import ROOT, Fallback, Node, Spec, Step
 from ingressctl.cli.output.diagrams.model import Box, Diagram, Edge
 

@@ -14,7 +14,7 @@ from importlib import resources
 from string import Template
 from typing import Any
 
-from ingressctl.api.formats import terminal_text
+from ingressctl.api.formats.messages import terminal_text
 
 
 def render(data: Mapping[str, Any]) -> str:

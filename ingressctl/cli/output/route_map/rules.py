@@ -6,7 +6,7 @@ from collections.abc import Iterable, Iterator
 from contextlib import suppress
 from typing import NamedTuple
 
-from ingressctl.api.formats import re2
+from ingressctl.api.formats.regexes import re2
 from ingressctl.api.records import replace
 from ingressctl.core.table import TableMatch, TableRule, header_matches
 from ingressctl.plan.describe import route_rows

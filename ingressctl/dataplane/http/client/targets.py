@@ -5,7 +5,7 @@ from __future__ import annotations
 from base64 import b64encode
 from urllib.parse import quote, unquote_to_bytes, urljoin
 
-from ingressctl.api.formats import urls
+from ingressctl.api.formats.network import urls
 from ingressctl.dataplane.http.interfaces import Target
 
 H2C = frozenset({"kubernetes.io/h2c", "h2c"})

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable
 
 from ingressctl.api.formats import gjson
-from ingressctl.api.formats.durations import parse_seconds
+from ingressctl.api.formats.go.durations import parse_seconds
 from ingressctl.api.kserve.inferencegraphs import ROOT, Fallback, Node, Spec
 from ingressctl.api.kserve.inferencegraphs import Step as StepSpec
 from ingressctl.api.records import Record

@@ -11,7 +11,7 @@ from collections.abc import Callable, Iterable, Iterator
 
 import msgspec
 
-from ingressctl.api.formats import header_patterns, re2
+from ingressctl.api.formats.regexes import header_patterns, re2
 from ingressctl.api.switches import Switch
 from ingressctl.core.compat.differences import Compat
 from ingressctl.dataplane.http.interfaces import Headers

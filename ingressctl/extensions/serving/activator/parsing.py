@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from ingressctl.api.formats import urls
+from ingressctl.api.formats.network import urls
 from ingressctl.api.knative import network_config
 from ingressctl.api.refs import Raw, ref_of
 from ingressctl.extensions.autoscaling.spec import DEFAULT_TIMEOUT_SECONDS

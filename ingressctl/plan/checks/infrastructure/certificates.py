@@ -12,7 +12,7 @@ from datetime import timedelta
 from functools import cache, cached_property
 
 from ingressctl.api import dns
-from ingressctl.api.formats import certificates
+from ingressctl.api.formats.network import certificates
 from ingressctl.api.kserve.configmaps import ConfigError
 from ingressctl.api.kserve.inferenceservices import TLS_ANNOTATION
 from ingressctl.api.refs import (

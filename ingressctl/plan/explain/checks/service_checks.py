@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 
-from ingressctl.api.formats import spelling
+from ingressctl.api.formats.messages import spelling
 from ingressctl.api.kserve import inferenceservices
 from ingressctl.api.refs import Raw, Ref, controller_of, is_alias, ref_of
 from ingressctl.core import naming, presence

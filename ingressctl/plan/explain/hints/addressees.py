@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from typing import NamedTuple
 
-from ingressctl.api.formats.spelling import build_word_pattern
+from ingressctl.api.formats.messages.spelling import build_word_pattern
 from ingressctl.api.kserve import inferencegraphs, inferenceservices
 from ingressctl.api.kserve.recorded_mode import read_mode
 from ingressctl.api.refs import Raw, Ref, controller_of, ref_of

@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterable
 
 from ingressctl.api import dns
-from ingressctl.api.formats import urls
 from ingressctl.api.formats.mappings import get_text
+from ingressctl.api.formats.network import urls
 from ingressctl.api.kserve import configmaps, inferenceservices
 from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.core import naming

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator
 
-from ingressctl.api.formats import urls
 from ingressctl.api.formats.mappings import get_mapping, get_text
+from ingressctl.api.formats.network import urls
 from ingressctl.api.kserve import inferencegraphs, inferenceservices
 from ingressctl.api.kserve.recorded_mode import read_mode
 from ingressctl.api.refs import Raw, Ref, labels_of, owner_of, ref_of

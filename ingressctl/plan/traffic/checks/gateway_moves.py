@@ -10,7 +10,7 @@ from collections import defaultdict
 from collections.abc import Iterable, Iterator
 from typing import NamedTuple
 
-from ingressctl.api.formats.spelling import format_list
+from ingressctl.api.formats.messages.spelling import format_list
 from ingressctl.api.kserve import configmaps
 from ingressctl.api.refs import Ref, annotations_of
 from ingressctl.core import remedies

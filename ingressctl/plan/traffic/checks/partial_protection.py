@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 
-from ingressctl.api.formats.spelling import format_list
+from ingressctl.api.formats.messages.spelling import format_list
 from ingressctl.api.kserve import route_labels
 from ingressctl.api.refs import Kind, Ref, kind_of, ref_of
 from ingressctl.core.access.policy import requires_credentials

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from ingressctl.api import calls
 from ingressctl.api.annotations.tag_header import read_tag_header
-from ingressctl.api.formats import urls
 from ingressctl.api.formats.mappings import get_mapping, get_text, list_items, omit_keys
+from ingressctl.api.formats.network import urls
 from ingressctl.api.kserve import inferenceservices
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, annotations_of

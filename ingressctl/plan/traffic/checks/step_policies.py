@@ -10,7 +10,7 @@ from collections.abc import Iterator, Mapping
 from contextlib import suppress
 from urllib.parse import urlsplit
 
-from ingressctl.api.formats import header_patterns, re2
+from ingressctl.api.formats.regexes import header_patterns, re2
 from ingressctl.api.kserve.inferenceservices import FieldTypeError
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref

@@ -7,8 +7,8 @@ from contextlib import suppress
 from typing import Literal
 from urllib.parse import urlsplit
 
-from ingressctl.api.formats import re2
 from ingressctl.api.formats.mappings import get_mapping
+from ingressctl.api.formats.regexes import re2
 from ingressctl.api.records import Record, replace
 from ingressctl.api.refs import Raw, Ref, controller_of, kind_of, labels_of, ref_of
 from ingressctl.core import presence

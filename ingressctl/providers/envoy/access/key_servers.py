@@ -6,7 +6,7 @@ from envoy.config.core.v3 import base_pb2, http_uri_pb2
 from envoy.extensions.filters.http.jwt_authn.v3 import config_pb2 as jwt_pb2
 from envoy.extensions.transport_sockets.tls.v3 import tls_pb2
 
-from ingressctl.api.formats import key_servers
+from ingressctl.api.formats.network import key_servers
 from ingressctl.core.model import External
 from ingressctl.providers.envoy import names
 from ingressctl.providers.envoy.security import tls

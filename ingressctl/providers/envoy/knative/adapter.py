@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ingressctl.api.formats import certificates
+from ingressctl.api.formats.network import certificates
 from ingressctl.api.knative.ingresses import CLUSTER_LOCAL, EXTERNAL, KIngress
 from ingressctl.api.refs import Kind
 from ingressctl.api.switches import Switch

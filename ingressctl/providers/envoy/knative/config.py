@@ -6,7 +6,7 @@ import re
 from collections.abc import Callable, Iterator, Mapping
 from typing import Any, TypeVar
 
-from ingressctl.api.formats import durations
+from ingressctl.api.formats.go import durations
 from ingressctl.api.kserve.configmaps import EXAMPLE_KEY, ConfigError
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Ref

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from contextlib import suppress
 
-from ingressctl.api.formats import certificates
+from ingressctl.api.formats.network import certificates
 from ingressctl.api.refs import Ref
 from ingressctl.core.kinds import CONFIG_MAP, SECRET
 from ingressctl.core.snapshot import Reader

@@ -23,7 +23,7 @@ from envoy.config.route.v3 import route_pb2, scoped_route_pb2
 from google.protobuf import duration_pb2
 from google.protobuf.any import pack
 
-from ingressctl.api.formats import durations
+from ingressctl.api.formats.go import durations
 from ingressctl.api.knative.ingresses import HASH_HEADER
 from ingressctl.api.model_host import INNER_HOST_SUFFIX
 from ingressctl.core.model import (

@@ -17,7 +17,7 @@ from envoy.config.route.v3 import route_components_pb2 as components
 from envoy.extensions.filters.http.ext_authz.v3 import ext_authz_pb2
 from envoy.extensions.filters.http.lua.v3 import lua_pb2
 
-from ingressctl.api.formats import urls
+from ingressctl.api.formats.network import urls
 from ingressctl.api.knative import ingresses
 from ingressctl.core.model import ACME_PATH, External, HeaderMatch, Match
 from ingressctl.providers.envoy import matches, names

@@ -15,8 +15,8 @@ from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from itertools import product
 from typing import NamedTuple
 
-from ingressctl.api.formats import certificates
-from ingressctl.api.formats.certificates import Certificate, CertificateError
+from ingressctl.api.formats.network import certificates
+from ingressctl.api.formats.network.certificates import Certificate, CertificateError
 from ingressctl.api.refs import Ref
 from ingressctl.core.kinds import SECRET
 from ingressctl.core.model import Route, Tls

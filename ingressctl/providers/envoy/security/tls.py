@@ -17,7 +17,7 @@ from envoy.extensions.transport_sockets.tls.v3 import secret_pb2, tls_pb2
 from google.protobuf.any import pack
 from google.protobuf.message import Message
 
-from ingressctl.api.formats.certificates import Certificate
+from ingressctl.api.formats.network.certificates import Certificate
 from ingressctl.core.model import Service
 from ingressctl.providers.envoy import names
 from ingressctl.providers.envoy.host_bindings import HostKey

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from ingressctl.api.formats import certificates
+from ingressctl.api.formats.network import certificates
 from ingressctl.api.knative.ingresses import KIngress
 from ingressctl.api.records import Record
 from ingressctl.api.refs import Raw, Ref, ref_of, uid_of

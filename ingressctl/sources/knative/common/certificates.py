@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 
-from ingressctl.api.formats import go_values
+from ingressctl.api.formats.go import go_values
 from ingressctl.api.records import Record
 from ingressctl.api.refs import Raw, ref_of
 from ingressctl.core.routing import knative_hosts

@@ -6,7 +6,7 @@ from collections.abc import Mapping
 from datetime import datetime
 from typing import Any
 
-from ingressctl.api.formats import go_values
+from ingressctl.api.formats.go import go_values
 from ingressctl.api.knative.names import build_child_metadata
 from ingressctl.api.observed_generation import is_observed
 from ingressctl.api.refs import Raw, Ref, annotations_of, owner_of

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ingressctl.api.formats import spelling
+from ingressctl.api.formats.messages import spelling
 from ingressctl.api.knative import ingresses
 from ingressctl.api.refs import Raw, controller_of, format_annotation_path
 from ingressctl.api.schemas import unknown_fields

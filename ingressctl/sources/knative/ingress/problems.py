@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ingressctl.api.formats import certificates
+from ingressctl.api.formats.network import certificates
 from ingressctl.api.knative.ingresses import KIngress
 from ingressctl.api.refs import Ref
 from ingressctl.core import presence

@@ -9,7 +9,7 @@ from __future__ import annotations
 
 import contextlib
 
-from ingressctl.api.formats import go_values
+from ingressctl.api.formats.go import go_values
 from ingressctl.api.knative import deployment_config, keys, ports
 from ingressctl.api.kserve.configmaps import ConfigError
 from ingressctl.api.refs import Raw, annotations_of

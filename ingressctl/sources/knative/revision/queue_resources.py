@@ -5,7 +5,8 @@ from __future__ import annotations
 import math
 from collections.abc import Iterator
 
-from ingressctl.api.formats import go_values, quantities
+from ingressctl.api.formats import quantities
+from ingressctl.api.formats.go import go_values
 from ingressctl.api.knative.serving_config import RESOURCES, SIDES
 from ingressctl.api.refs import Raw
 from ingressctl.sources.knative.revision.config import RevisionConfig

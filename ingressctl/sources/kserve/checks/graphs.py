@@ -10,7 +10,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
-from ingressctl.api.formats import urls
+from ingressctl.api.formats.network import urls
 from ingressctl.api.kserve import inferencegraphs
 from ingressctl.core.deferred import DeferredModule
 from ingressctl.core.results.outcome import Finding

@@ -9,7 +9,7 @@ from functools import partial
 from ingressctl.api import calls
 from ingressctl.api.annotations.tag_header import read_tag_header
 from ingressctl.api.calls import Call
-from ingressctl.api.formats import header_patterns, re2
+from ingressctl.api.formats.regexes import header_patterns, re2
 from ingressctl.api.kserve import inferenceservices
 from ingressctl.api.kserve.inferenceservices import InferenceService
 from ingressctl.api.records import replace

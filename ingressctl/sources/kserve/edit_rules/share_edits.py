@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ingressctl.api.formats import masking
+from ingressctl.api.formats.messages import masking
 from ingressctl.api.kserve import model_names, rollouts
 from ingressctl.api.kserve.releases import Feature
 from ingressctl.api.records import replace

@@ -10,8 +10,8 @@ import hashlib
 from typing import NamedTuple
 
 from ingressctl.api import calls
-from ingressctl.api.formats import urls
 from ingressctl.api.formats.mappings import get_mapping
+from ingressctl.api.formats.network import urls
 from ingressctl.api.kserve import inferenceservices
 from ingressctl.api.refs import Raw
 from ingressctl.core.kinds import DEPLOYMENT, KNATIVE_SERVICE

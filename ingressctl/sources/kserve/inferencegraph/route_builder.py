@@ -8,7 +8,7 @@ as an InferenceService, unless the graph is cluster-local.
 from __future__ import annotations
 
 from ingressctl.api import dns
-from ingressctl.api.formats import durations
+from ingressctl.api.formats.go import durations
 from ingressctl.api.kserve.configmaps import IngressConfig
 from ingressctl.api.refs import Ref
 from ingressctl.api.switches import Switch

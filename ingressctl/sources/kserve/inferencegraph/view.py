@@ -11,7 +11,7 @@ from typing import Any
 
 import msgspec
 
-from ingressctl.api.formats import msgspec_errors
+from ingressctl.api.formats.messages import msgspec_errors
 from ingressctl.api.kserve import inferencegraphs
 from ingressctl.api.kserve.inferencegraphs import Spec
 from ingressctl.api.kserve.inferenceservices import STOP_ANNOTATION, FieldTypeError, sanitize_status

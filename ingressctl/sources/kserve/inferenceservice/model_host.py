@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from ingressctl.api import model_host as api
 from ingressctl.api.admission.implementations import KSERVE_CONTAINER
 from ingressctl.api.formats.mappings import get_mapping, list_items
-from ingressctl.api.formats.url_paths import is_path_prefix
+from ingressctl.api.formats.network.url_paths import is_path_prefix
 from ingressctl.api.kserve import inferenceservices
 from ingressctl.api.refs import Raw
 from ingressctl.core.snapshot import Reader

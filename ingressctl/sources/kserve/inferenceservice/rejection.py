@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from ingressctl.api.admission import FieldError
-from ingressctl.api.formats import field_paths
+from ingressctl.api.formats.messages import field_paths
 from ingressctl.api.kserve.inferenceservices import (
     MODE_ANNOTATION,
     FieldTypeError,

@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from functools import reduce
 from typing import Any
 
-from ingressctl.api.formats.gotemplate import Value as TemplateValue
+from ingressctl.api.formats.go.gotemplate import Value as TemplateValue
 from ingressctl.api.formats.mappings import get_mapping, get_text, list_items
 from ingressctl.api.kserve import configmaps, llm_services
 from ingressctl.api.refs import Raw, Ref, annotations_of, labels_of, ref_of

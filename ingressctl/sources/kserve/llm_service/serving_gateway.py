@@ -10,7 +10,7 @@ from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
 from ingressctl.api.formats.mappings import get_mapping
-from ingressctl.api.formats.url_paths import is_path_prefix
+from ingressctl.api.formats.network.url_paths import is_path_prefix
 from ingressctl.api.kserve import llm_services
 from ingressctl.api.refs import Raw, Ref, labels_of, ref_of
 from ingressctl.core import presence

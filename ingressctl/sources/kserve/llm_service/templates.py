@@ -11,8 +11,8 @@ import re
 from collections.abc import Mapping
 from typing import Any
 
-from ingressctl.api.formats import gotemplate
-from ingressctl.api.formats.budget import Budget, BudgetExceededError
+from ingressctl.api.formats.go import gotemplate
+from ingressctl.api.formats.go.budget import Budget, BudgetExceededError
 from ingressctl.api.knative.names import build_child_name
 from ingressctl.sources.kserve.llm_service.errors import PredictionError
 

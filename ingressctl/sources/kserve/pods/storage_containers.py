@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from ingressctl.api.formats import masking, re2
+from ingressctl.api.formats.messages import masking
+from ingressctl.api.formats.regexes import re2
 from ingressctl.api.refs import Kind, Raw, Ref
 from ingressctl.core.kinds import CLUSTER_STORAGE_CONTAINER
 from ingressctl.core.snapshot import Reader

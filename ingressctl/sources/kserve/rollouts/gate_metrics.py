@@ -6,7 +6,7 @@ import re
 from collections.abc import Iterator
 from datetime import UTC, datetime
 
-from ingressctl.api.formats import durations
+from ingressctl.api.formats.go import durations
 from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.formats.request_metrics import Series
 from ingressctl.api.formats.timestamps import parse_timestamp

@@ -8,7 +8,7 @@ import pydantic
 import pytest
 
 from ingressctl.api.admission import schema
-from ingressctl.api.formats import pydantic_errors
+from ingressctl.api.formats.messages import pydantic_errors
 from ingressctl.api.kserve.models.inferenceservices import InferenceService
 
 

@@ -7,7 +7,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from ingressctl.api.admission.graphs import steps
-from ingressctl.api.formats import urls
+from ingressctl.api.formats.network import urls
 from ingressctl.dataplane.http.client import targets
 
 PIECES = st.sampled_from(

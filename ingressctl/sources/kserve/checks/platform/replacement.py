@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ingressctl.api.formats import spelling
+from ingressctl.api.formats.messages import spelling
 from ingressctl.api.kserve import inferenceservices
 from ingressctl.api.refs import Raw, Ref, annotations_of, uid_of
 from ingressctl.core.kinds import LLM_INFERENCE_SERVICE, Resource

@@ -15,8 +15,8 @@ from collections.abc import Mapping
 
 from ingressctl.api import calls, containers
 from ingressctl.api.annotations import keys
-from ingressctl.api.formats import urls
 from ingressctl.api.formats.mappings import get_mapping, get_text, list_items
+from ingressctl.api.formats.network import urls
 from ingressctl.api.kserve.inferenceservices import (
     KIND,
     InferenceService,

@@ -12,8 +12,8 @@ from collections.abc import Iterator, Mapping
 from typing import Any
 
 from ingressctl.api import limits
-from ingressctl.api.formats import gotemplate
-from ingressctl.api.formats.budget import Budget, BudgetExceededError
+from ingressctl.api.formats.go import gotemplate
+from ingressctl.api.formats.go.budget import Budget, BudgetExceededError
 from ingressctl.api.kserve.inferenceservices import FRAMEWORKS
 from ingressctl.api.refs import MAPPINGS, Raw, annotations_of, labels_of, ref_of
 from ingressctl.sources.kserve.inferenceservice.podspec.pods import COLLOCATED, MAIN

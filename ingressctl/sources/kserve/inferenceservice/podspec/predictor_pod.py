@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
-from ingressctl.api.formats.budget import BudgetExceededError
+from ingressctl.api.formats.go.budget import BudgetExceededError
 from ingressctl.api.formats.mappings import omit_keys
 from ingressctl.api.kserve.inferenceservices import FRAMEWORKS, InferenceService
 from ingressctl.api.refs import Raw, Ref

@@ -15,8 +15,8 @@ from itertools import chain
 from typing import Any, NamedTuple
 
 from ingressctl.api import limits
-from ingressctl.api.formats import spelling
 from ingressctl.api.formats.mappings import get_mapping, get_text
+from ingressctl.api.formats.messages import spelling
 from ingressctl.api.kserve import inferenceservices
 from ingressctl.api.kserve.releases import Feature
 from ingressctl.api.records import replace

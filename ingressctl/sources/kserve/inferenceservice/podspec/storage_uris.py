@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import re
 
-from ingressctl.api.formats import masking
+from ingressctl.api.formats.messages import masking
 from ingressctl.api.refs import Raw
 from ingressctl.api.switches import Switch
 from ingressctl.core.results.outcome import Finding

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from ingressctl.api.formats import durations
+from ingressctl.api.formats.go import durations
 from ingressctl.api.kserve.releases import Feature
 from ingressctl.api.records import replace
 from ingressctl.api.switches import Switch

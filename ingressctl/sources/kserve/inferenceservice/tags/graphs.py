@@ -10,8 +10,8 @@ from datetime import datetime
 
 from ingressctl.api import calls
 from ingressctl.api.annotations.tag_header import read_tag_header
-from ingressctl.api.formats import urls
 from ingressctl.api.formats.mappings import get_mapping, get_text, list_items
+from ingressctl.api.formats.network import urls
 from ingressctl.api.kserve.inferenceservices import LATEST_TAG, InferenceService
 from ingressctl.api.kserve.recorded_mode import read_mode
 from ingressctl.api.refs import Raw, Ref

@@ -16,8 +16,8 @@ from typing import NamedTuple
 
 from ingressctl.api import calls
 from ingressctl.api.annotations.keys import GRAPH_CHECKSUM
-from ingressctl.api.formats import urls
 from ingressctl.api.formats.mappings import get_mapping
+from ingressctl.api.formats.network import urls
 from ingressctl.api.formats.timestamps import parse_timestamp
 from ingressctl.api.knative import ingresses, keys
 from ingressctl.api.kserve.inferenceservices import OPTIONAL_COMPONENTS

@@ -6,7 +6,7 @@ import re
 
 import pytest
 
-from ingressctl.api.formats import durations
+from ingressctl.api.formats.go import durations
 from ingressctl.core.compat.differences import Compat
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Snapshot

@@ -5,7 +5,7 @@ import pytest
 from cryptography.hazmat.primitives import serialization
 from cryptography.hazmat.primitives.asymmetric import ec, ed25519, rsa
 
-from ingressctl.api.formats import certificates
+from ingressctl.api.formats.network import certificates
 from tests import tls
 
 AUTHORITY = tls.Authority()

@@ -25,8 +25,8 @@ from gotpl.runtime import sync_vm
 from gotpl.runtime.callables import PreparedFunctionRegistry
 from gotpl.runtime.policy import ExecutionBudgetState
 
-from ingressctl.api.formats.budget import MAX_STEPS, Budget
-from ingressctl.api.formats.gotemplate_types import MAX_SOURCE, TemplateError, Value
+from ingressctl.api.formats.go.budget import MAX_STEPS, Budget
+from ingressctl.api.formats.go.gotemplate_types import MAX_SOURCE, TemplateError, Value
 
 MAX_OUTPUT = 64 * 1024
 

@@ -13,12 +13,12 @@ from collections.abc import Iterable, Mapping
 from functools import lru_cache
 from typing import TYPE_CHECKING
 
-from ingressctl.api.formats.budget import Budget, BudgetExceededError
-from ingressctl.api.formats.gotemplate_types import MAX_SOURCE, TemplateError, Value
+from ingressctl.api.formats.go.budget import Budget, BudgetExceededError
+from ingressctl.api.formats.go.gotemplate_types import MAX_SOURCE, TemplateError, Value
 from ingressctl.api.records import Record
 
 if TYPE_CHECKING:
-    from ingressctl.api.formats.gotemplate_engine import Compiled
+    from ingressctl.api.formats.go.gotemplate_engine import Compiled
 
 __all__ = [
     "MAX_SOURCE",
@@ -69,7 +69,7 @@ class Template(Record):
             if budget is not None:
                 budget.spend(len(parts) + sum(map(len, parts[1::2])) // 4)
             return "".join(parts)
-        from ingressctl.api.formats import gotemplate_engine  # noqa: PLC0415 - slow to import
+        from ingressctl.api.formats.go import gotemplate_engine  # noqa: PLC0415 - slow to import
 
         return gotemplate_engine.render(self._parsed, values, budget or Budget())
 
@@ -102,7 +102,7 @@ def parse_within(
     plain = _split_fields(source)
     if plain and strings.issuperset(plain[1::2]):
         return Template(None, plain)
-    from ingressctl.api.formats import gotemplate_engine  # noqa: PLC0415 - slow to import
+    from ingressctl.api.formats.go import gotemplate_engine  # noqa: PLC0415 - slow to import
 
     parsed = gotemplate_engine.compile_template(source, budget)
     for chain in parsed.chains:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from ingressctl.api.formats import header_patterns, re2
+from ingressctl.api.formats.regexes import header_patterns, re2
 
 
 @pytest.mark.parametrize(

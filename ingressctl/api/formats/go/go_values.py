@@ -5,7 +5,7 @@ from __future__ import annotations
 import math
 import re
 
-from ingressctl.api.formats import durations
+from ingressctl.api.formats.go import durations
 
 _NANOSECONDS = 1_000_000_000
 _BOOLEANS = {

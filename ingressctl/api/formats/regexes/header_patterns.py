@@ -9,7 +9,7 @@ from __future__ import annotations
 
 import re
 
-from ingressctl.api.formats import re2
+from ingressctl.api.formats.regexes import re2
 
 MAX_NAME_LENGTH = 128
 """Header names with more bytes than this never match a pattern."""

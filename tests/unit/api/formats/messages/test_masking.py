@@ -2,7 +2,7 @@
 
 import pytest
 
-from ingressctl.api.formats import masking
+from ingressctl.api.formats.messages import masking
 
 
 @pytest.mark.parametrize(

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from ingressctl.api.formats import gotemplate, gotemplate_engine
+from ingressctl.api.formats.go import gotemplate, gotemplate_engine
 
 STRINGS = frozenset({"Name", "Namespace", "IngressDomain", "Domain", "Tag"})
 MAPS = frozenset({"Annotations", "Labels"})

@@ -4,7 +4,7 @@ import random
 
 import pytest
 
-from ingressctl.api.formats.line_diff import LineMatcher
+from ingressctl.api.formats.messages.line_diff import LineMatcher
 
 
 def count_changed(old, new):

@@ -7,7 +7,7 @@ import re
 
 import pytest
 
-from ingressctl.api.formats import re2
+from ingressctl.api.formats.regexes import re2
 
 
 @pytest.mark.parametrize(

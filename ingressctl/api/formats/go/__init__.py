@@ -1,0 +1,1 @@
+"""Go's templates, durations, numbers and booleans, parsed as Go parses them."""

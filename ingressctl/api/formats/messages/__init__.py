@@ -1,0 +1,1 @@
+"""Helpers for the text that users read: field paths, hints, diffs, masking and escaping."""

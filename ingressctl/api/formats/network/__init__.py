@@ -1,0 +1,1 @@
+"""Parsers for URLs, their paths and TLS certificates."""

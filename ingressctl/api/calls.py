@@ -1,8 +1,8 @@
 """List the calls that an object makes to models and graphs, with the headers that it forwards.
 
 A manifest shows the calls that it asks for, and a workload or a pod those that it makes. Any field
-may be malformed. `core.backends` says whose address a call's target is, and `core.callers` finds
-the calls to an address.
+may be malformed. `core.calls.backends` says whose address a call's target is, and
+`core.calls.callers` finds the calls to an address.
 """
 
 from __future__ import annotations

@@ -292,7 +292,7 @@ def _report_os_error(error: OSError, *, debug: bool) -> int:
 
 
 def _report_internal_error(error: Exception, *, debug: bool) -> int:
-    from ingressctl.core import installed
+    from ingressctl.core.provider_support import installed
 
     if debug:
         traceback.print_exception(error)

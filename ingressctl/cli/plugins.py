@@ -7,9 +7,9 @@ from pathlib import Path
 
 from ingressctl.api.refs import Raw
 from ingressctl.cli import templates
-from ingressctl.core.extensions import list_resources
 from ingressctl.core.model import Route
 from ingressctl.core.provider import Provider, ProviderOutput, Readiness
+from ingressctl.core.provider_support.extensions import list_resources
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.table import Table
 from ingressctl.providers.template import definition

@@ -10,7 +10,7 @@ from __future__ import annotations
 from typing import Literal, get_args
 
 from ingressctl.api.records import replace
-from ingressctl.core import emitting, installed
+from ingressctl.core import emitting
 from ingressctl.core.finding_facts import LossEffect
 from ingressctl.core.model import (
     External,
@@ -26,6 +26,7 @@ from ingressctl.core.model import (
     WeightedBackend,
 )
 from ingressctl.core.provider import Capability, Provider
+from ingressctl.core.provider_support import installed
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.routing import alias_service
 from ingressctl.core.values import Value

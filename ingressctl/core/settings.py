@@ -10,7 +10,7 @@ from ingressctl.api.kserve import releases
 from ingressctl.api.records import Record, replace
 from ingressctl.api.refs import Raw, Ref, controller_ref, ref_of
 from ingressctl.core.compat.differences import BETTER, KSERVE, Compat
-from ingressctl.core.controller import Controller, Setup, describe
+from ingressctl.core.controllers.controller import Controller, Setup, describe
 
 Assume = Literal["ready", "observed"]
 Part = Literal["routes", "workloads", "rollouts", "serving"]

@@ -18,7 +18,9 @@ from typing import Literal
 from ingressctl.api.formats.regexes import re2
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Ref
-from ingressctl.core.cors import ANY_ORIGIN
+from ingressctl.core.matching.cors import ANY_ORIGIN
+from ingressctl.core.matching.normalization import Normalization
+from ingressctl.core.matching.rule_index import RuleIndex
 from ingressctl.core.model import (
     Access,
     Filter,
@@ -31,9 +33,7 @@ from ingressctl.core.model import (
     SetHeaders,
     WeightedBackend,
 )
-from ingressctl.core.normalization import Normalization
 from ingressctl.core.results.outcome import Finding
-from ingressctl.core.rule_index import RuleIndex
 from ingressctl.core.values import Value
 from ingressctl.finding_codes import codes
 

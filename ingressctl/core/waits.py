@@ -27,7 +27,7 @@ from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.refs import Raw
 from ingressctl.api.switches import Switch
 from ingressctl.core.drift import managed_fields
-from ingressctl.core.extensions import get_format
+from ingressctl.core.provider_support.extensions import get_format
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.status import conditions
 

@@ -9,9 +9,9 @@ from ingressctl.api.knative import ingresses, keys
 from ingressctl.api.kserve.configmaps import ConfigError
 from ingressctl.api.refs import Raw, Ref, owner_of, ref_of
 from ingressctl.core.backend_metrics import USE_QUERY, Measurement
-from ingressctl.core.extensions import get_extensions
 from ingressctl.core.kinds import SERVICE
 from ingressctl.core.model import Service
+from ingressctl.core.provider_support.extensions import get_extensions
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.status import stored_routes
 from ingressctl.extensions.kingress import adapter_registry, classes

@@ -3,6 +3,6 @@
 A provider works in two directions. `emit` translates one owner's routes into the gateway's objects,
 and reports what they cannot express. `read` parses such objects, whoever wrote them, into a route
 table in the gateway's order of precedence. Providers are found through entry points
-(`core.installed`), and other code asks for their `Traits`. A `knative` subpackage serves KIngresses
-on the same gateway.
+(`core.provider_support.installed`), and other code asks for their `Traits`. A `knative` subpackage
+serves KIngresses on the same gateway.
 """

@@ -16,8 +16,8 @@ from ingressctl.api.refs import Kind, Raw, Ref, is_terminating, kind_of, labels_
 from ingressctl.core import findings
 from ingressctl.core.control_annotations import is_paused
 from ingressctl.core.drift import managed_fields
-from ingressctl.core.installed import load_providers
 from ingressctl.core.kinds import COLLECTOR, CONFIG_MAP, SCALED_OBJECT, Resource
+from ingressctl.core.provider_support.installed import load_providers
 from ingressctl.core.results.outcome import FREEZE, PRUNE_PUBLIC, Event, Finding, Outcome
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Reader

@@ -11,9 +11,9 @@ from collections.abc import Iterator, Sequence
 
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, kind_of, owner_of, ref_of
-from ingressctl.core.extensions import get_format
-from ingressctl.core.installed import find_traits
 from ingressctl.core.provider import ProviderOutput
+from ingressctl.core.provider_support.extensions import get_format
+from ingressctl.core.provider_support.installed import find_traits
 from ingressctl.core.results.gateway_waits import GatewayWait
 from ingressctl.core.results.outcome import Finding, Outcome
 from ingressctl.core.snapshot import Reader

@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Mapping
 from functools import lru_cache
 
-from ingressctl.core.installed import load_providers as load_providers  # noqa: PLC0414 - re-export
 from ingressctl.core.provider import Provider
+from ingressctl.core.provider_support.installed import load_providers as load_providers  # noqa: PLC0414 - re-export
 from ingressctl.core.routing import alias_service
 from ingressctl.core.snapshot import Kind
 

@@ -14,13 +14,13 @@ from datetime import datetime
 
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Owner, Raw, Ref, is_terminating, owner_of, ref_of, uid_of
-from ingressctl.core import losses
 from ingressctl.core.provider import (
     ProviderOutput,
     empty_output,
     validate_output,
     validate_prediction,
 )
+from ingressctl.core.provider_support import losses
 from ingressctl.core.results.outcome import PRUNE_PUBLIC, Outcome
 from ingressctl.core.routing import alias_service
 from ingressctl.core.snapshot import Reader

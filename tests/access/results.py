@@ -4,8 +4,8 @@ from dataclasses import replace
 
 from ingressctl.api.refs import ref_of
 from ingressctl.core import findings
-from ingressctl.core.extensions import get_format
 from ingressctl.core.kinds import SECRET
+from ingressctl.core.provider_support.extensions import get_format
 from ingressctl.core.snapshot import Snapshot
 from ingressctl.core.status import conditions
 from ingressctl.plan.simulate import engine

@@ -3,8 +3,9 @@
 import pytest
 
 from ingressctl.api.refs import ref_of
-from ingressctl.core import emitting, installed
+from ingressctl.core import emitting
 from ingressctl.core.provider import BASIC, ProviderOutput, Readiness, Traits
+from ingressctl.core.provider_support import installed
 from ingressctl.core.status import conditions
 from tests.access import builders
 from tests.properties import exposure_cluster

@@ -5,7 +5,7 @@ import json
 import pytest
 import yaml
 
-from ingressctl.core import installed
+from ingressctl.core.provider_support import installed
 from tests.cli.cli_runner import run
 
 MODEL = {"modelFormat": {"name": "sklearn"}, "storageUri": "gs://models/iris/1"}

@@ -6,7 +6,7 @@ import pytest
 import yaml
 
 from ingressctl.cli import controller_selection, plugins
-from ingressctl.core import installed
+from ingressctl.core.provider_support import installed
 from ingressctl.reconcile.resources import kinds, rbac
 from tests.cli.cli_runner import run
 from tests.unit.providers.contract import example, minimal_plugin

@@ -12,7 +12,8 @@ import yaml
 import ingressctl
 from ingressctl.api.annotations import keys, registry
 from ingressctl.api.kserve import configmaps, known_settings, releases
-from ingressctl.core import controller, findings, remedies
+from ingressctl.core import findings
+from ingressctl.core.controllers import controller, remedies
 from ingressctl.core.results.outcome import Finding
 from ingressctl.plan.checks import finding_report
 from tests import tiers
@@ -141,8 +142,8 @@ def test_no_other_advice_names_a_setting_that_a_controller_ignores():
             texts = (str(node.value) for node in nodes if isinstance(node, ast.Constant))
             if any(map(ADVICE.search, texts)):
                 advising.add(str(file.relative_to(package)))
-    assert sorted(advising - {"core/remedies.py"} - GIVEN_ONLY_WHERE_READ) == [], (
-        "declare it in core/remedies.py"
+    assert sorted(advising - {"core/controllers/remedies.py"} - GIVEN_ONLY_WHERE_READ) == [], (
+        "declare it in core/controllers/remedies.py"
     )
 
 

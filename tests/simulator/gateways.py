@@ -4,8 +4,8 @@ from collections import defaultdict
 
 from ingressctl.api.gateway_features import ENVOY_GATEWAY
 from ingressctl.api.refs import Ref, ref_of
-from ingressctl.core.extensions import get_format
 from ingressctl.core.kinds import GATEWAY, HTTP_ROUTE, ISTIO_GATEWAY, SERVICE
+from ingressctl.core.provider_support.extensions import get_format
 from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.core.status import stored_routes
 

@@ -11,7 +11,7 @@ from e2e.bed import bed as beds
 from e2e.bed import poll
 from e2e.pods.images import table
 from e2e.terminal import Terminal
-from ingressctl.core import installed
+from ingressctl.core.provider_support import installed
 
 PARTS = (beds.CONTROLLERS,)
 PACKAGE = terminal.ROOT / "examples/my-gateway"

@@ -12,7 +12,8 @@ from ingressctl.api.records import Record
 from ingressctl.api.refs import Raw, uid_of
 from ingressctl.cli.canary.target import Target
 from ingressctl.cli.exit_status import Problem
-from ingressctl.core import finding_facts, findings, losses
+from ingressctl.core import finding_facts, findings
+from ingressctl.core.provider_support import losses
 from ingressctl.core.results.outcome import Finding
 from ingressctl.finding_codes import codes
 from ingressctl.plan.checks import finding_report

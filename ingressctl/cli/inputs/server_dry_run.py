@@ -15,7 +15,7 @@ from ingressctl.cli import options
 from ingressctl.cli.inputs import cluster_reader
 from ingressctl.cli.inputs.command_context import CommandContext
 from ingressctl.cli.output.console import Printer
-from ingressctl.core.controller import Controller
+from ingressctl.core.controllers.controller import Controller
 from ingressctl.core.kinds import CONFIG_MAP
 from ingressctl.core.results.outcome import Finding
 from ingressctl.finding_codes import codes

@@ -5,8 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterable
 
 from ingressctl.api.records import replace
-from ingressctl.core import finding_facts, losses
+from ingressctl.core import finding_facts
 from ingressctl.core import findings as table
+from ingressctl.core.provider_support import losses
 from ingressctl.core.results.outcome import Finding
 from ingressctl.finding_codes import codes
 from ingressctl.plan.checks import finding_report

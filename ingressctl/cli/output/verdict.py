@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
 
-from ingressctl.core import finding_facts, losses
+from ingressctl.core import finding_facts
+from ingressctl.core.provider_support import losses
 from ingressctl.core.results.outcome import Finding
 from ingressctl.finding_codes import codes
 from ingressctl.plan.coverage import uncompared

@@ -8,9 +8,9 @@ from typing import Any, cast
 
 from prometheus_client import Histogram
 
-from ingressctl.core.extensions import Extensions, get_extensions
 from ingressctl.core.model import Route
 from ingressctl.core.provider import Provider, ProviderOutput
+from ingressctl.core.provider_support.extensions import Extensions, get_extensions
 from ingressctl.core.snapshot import Reader
 
 

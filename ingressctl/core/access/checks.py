@@ -9,8 +9,8 @@ from ingressctl.api.formats.network import key_servers
 from ingressctl.api.kserve import configmaps
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw
-from ingressctl.core import presence
 from ingressctl.core.access import policy
+from ingressctl.core.missing_objects import presence
 from ingressctl.core.model import Access
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader

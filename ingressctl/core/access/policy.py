@@ -11,8 +11,8 @@ from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.kserve import cors
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, format_annotation_path, ref_of
-from ingressctl.core.cors import build_policy
 from ingressctl.core.kinds import SECRET
+from ingressctl.core.matching.cors import build_policy
 from ingressctl.core.model import Access, Cors, Jwt, RateLimit
 
 CLIENT_HEADER = "x-ingressctl-client"

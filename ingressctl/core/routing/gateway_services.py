@@ -7,8 +7,9 @@ from typing import NamedTuple
 from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.gateway_features import ENVOY_GATEWAY
 from ingressctl.api.refs import Raw, Ref, annotations_of, ref_of, uid_of
-from ingressctl.core import naming, presence
+from ingressctl.core import naming
 from ingressctl.core.kinds import GATEWAY, GATEWAY_CLASS, SERVICE
+from ingressctl.core.missing_objects import presence
 from ingressctl.core.provider import get_traits
 from ingressctl.core.routing import envoy_proxies
 from ingressctl.core.snapshot import Reader

@@ -4,8 +4,9 @@ from __future__ import annotations
 
 from ingressctl.api.kserve import configmaps
 from ingressctl.api.refs import Ref, ref_of, uid_of
-from ingressctl.core import naming, presence
+from ingressctl.core import naming
 from ingressctl.core.kinds import SERVICE
+from ingressctl.core.missing_objects import presence
 from ingressctl.core.model import External, Service, Target
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader

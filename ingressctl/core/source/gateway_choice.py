@@ -7,10 +7,10 @@ from collections.abc import Sequence
 from ingressctl.api.kserve.configmaps import IngressConfig
 from ingressctl.api.kserve.inferenceservices import GATEWAYS_ANNOTATION
 from ingressctl.api.refs import Raw, Ref, annotations_of, ref_of
-from ingressctl.core.installed import find_traits
 from ingressctl.core.model import GatewayRef
 from ingressctl.core.passes import tenancy
 from ingressctl.core.provider import Traits
+from ingressctl.core.provider_support.installed import find_traits
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.values import Value

@@ -10,7 +10,6 @@ from ingressctl.api.kserve.inferenceservices import CLUSTER_LOCAL
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Kind, Owner, Raw, Ref, kind_of, labels_of, owner_of, ref_of
 from ingressctl.core import route_format
-from ingressctl.core.extensions import get_format
 from ingressctl.core.kinds import (
     HTTP_PROXY,
     HTTP_ROUTE,
@@ -22,6 +21,7 @@ from ingressctl.core.kinds import (
     VIRTUAL_SERVICE,
 )
 from ingressctl.core.model import External, RewriteHost, Route, Rule, SetHeaders
+from ingressctl.core.provider_support.extensions import get_format
 from ingressctl.core.route_format import Backend
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.status import route_record

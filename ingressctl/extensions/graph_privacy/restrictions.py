@@ -12,10 +12,12 @@ from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.kserve import configmaps, inferenceservices, route_labels
 from ingressctl.api.kserve.configmaps import ConfigError
 from ingressctl.api.refs import Raw, Ref, controller_ref, kind_of, ref_of
-from ingressctl.core import backends, gaps, installed
 from ingressctl.core.access import controller_annotations, policy
-from ingressctl.core.backends import Identity
+from ingressctl.core.calls import backends
+from ingressctl.core.calls.backends import Identity
 from ingressctl.core.kinds import INFERENCE_GRAPH, INFERENCE_SERVICE, KNATIVE_SERVICE, SERVICE
+from ingressctl.core.missing_objects import gaps
+from ingressctl.core.provider_support import installed
 from ingressctl.core.routing import knative_hosts
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source import cluster_local, gateway_choice, privacy_signs

@@ -14,8 +14,8 @@ from ingressctl.api.kserve import configmaps
 from ingressctl.api.kserve.cors import CorsConfig
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, ref_of
-from ingressctl.core import cors
 from ingressctl.core.control_annotations import is_paused
+from ingressctl.core.matching import cors
 from ingressctl.core.model import (
     Cors,
     DispatchModels,

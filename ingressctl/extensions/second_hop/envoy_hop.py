@@ -9,9 +9,9 @@ from collections.abc import Iterable
 
 from ingressctl.api.kserve import configmaps
 from ingressctl.api.refs import Raw, Ref, uid_of
-from ingressctl.core.installed import find_traits
 from ingressctl.core.kinds import SERVICE
 from ingressctl.core.model import GatewayRef, Route
+from ingressctl.core.provider_support.installed import find_traits
 from ingressctl.core.results.shared_objects import SharedObject
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.values import Value

@@ -9,14 +9,15 @@ from ingressctl.api.formats.mappings import list_items
 from ingressctl.api.formats.timestamps import parse_timestamp
 from ingressctl.api.model_host import lists_models
 from ingressctl.api.refs import Owner, Raw, Ref, owner_of
-from ingressctl.core import presence, waits
+from ingressctl.core import waits
 from ingressctl.core.access import policy
 from ingressctl.core.drift import managed_fields
-from ingressctl.core.extensions import get_format
-from ingressctl.core.installed import find_traits
+from ingressctl.core.missing_objects import presence
 from ingressctl.core.model import Access, Route
 from ingressctl.core.passes import tenancy
 from ingressctl.core.provider import Readiness
+from ingressctl.core.provider_support.extensions import get_format
+from ingressctl.core.provider_support.installed import find_traits
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.status import route_record, stored_routes
 from ingressctl.extensions.second_hop import envoy_hop, hop_routes

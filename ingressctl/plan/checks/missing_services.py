@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 from ingressctl.api.refs import Ref
-from ingressctl.core import presence
 from ingressctl.core.kinds import SERVICE
+from ingressctl.core.missing_objects import presence
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.plan.checks import knative_services

@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable
 
 from ingressctl.api.refs import Kind, Ref
-from ingressctl.core import gaps
 from ingressctl.core.kinds import CONFIG_MAP
+from ingressctl.core.missing_objects import gaps
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Snapshot

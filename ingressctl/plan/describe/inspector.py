@@ -28,9 +28,10 @@ from ingressctl.api.refs import (
     uid_of,
 )
 from ingressctl.core import findings as table
-from ingressctl.core import naming, presence
+from ingressctl.core import naming
 from ingressctl.core.control_annotations import PAUSED
 from ingressctl.core.kinds import DEPLOYMENT, GATEWAY, INGRESS_CLASS, ISTIO_GATEWAY
+from ingressctl.core.missing_objects import presence
 from ingressctl.core.provider import Provider
 from ingressctl.core.results.outcome import Finding, ReconcileFailure
 from ingressctl.core.settings import Settings

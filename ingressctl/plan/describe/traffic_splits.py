@@ -23,7 +23,7 @@ from ingressctl.api.kserve.rollouts import Progress
 from ingressctl.api.records import Record, replace
 from ingressctl.api.refs import Raw, Ref, controller_ref, ref_of
 from ingressctl.api.traffic import FULL_PERCENT
-from ingressctl.core import backends
+from ingressctl.core.calls import backends
 from ingressctl.core.kinds import DEPLOYMENT, POD
 from ingressctl.core.model import Service
 from ingressctl.core.snapshot import Reader, Snapshot

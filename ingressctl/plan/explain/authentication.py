@@ -12,8 +12,8 @@ from ingressctl.api.access import claims, credentials
 from ingressctl.api.access.credentials import CredentialsError
 from ingressctl.api.records import Record
 from ingressctl.api.refs import Raw
-from ingressctl.core import presence
 from ingressctl.core.access import policy
+from ingressctl.core.missing_objects import presence
 from ingressctl.core.model import Access
 from ingressctl.core.snapshot import Reader
 

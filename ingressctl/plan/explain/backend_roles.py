@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from ingressctl.core import backends
+from ingressctl.core.calls import backends
 from ingressctl.core.model import Role, Service
 from ingressctl.core.snapshot import Reader
 from ingressctl.plan.explain.walker import Edge

@@ -7,8 +7,10 @@ from ingressctl.api.formats.network import urls
 from ingressctl.api.kserve import inferenceservices
 from ingressctl.api.kserve.releases import Feature
 from ingressctl.api.refs import Ref
-from ingressctl.core import backends, naming, presence
+from ingressctl.core import naming
+from ingressctl.core.calls import backends
 from ingressctl.core.kinds import KNATIVE_SERVICE, VIRTUAL_SERVICE
+from ingressctl.core.missing_objects import presence
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.table import Request
 from ingressctl.plan.checks import knative_services

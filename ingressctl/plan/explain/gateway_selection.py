@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable
 
 from ingressctl.api.records import replace
-from ingressctl.core.installed import find_traits
+from ingressctl.core.provider_support.installed import find_traits
 from ingressctl.core.table import NoRoute, Request, Table, VirtualHost
 from ingressctl.plan.routing import cluster_dns, gateway_topology
 from ingressctl.plan.routing.gateway_topology import GatewayTopology

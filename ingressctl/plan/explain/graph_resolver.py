@@ -14,7 +14,8 @@ from ingressctl.api.kserve import configmaps, inferencegraphs, inferenceservices
 from ingressctl.api.kserve.inferencegraphs import KIND, Fallback, Spec, Step
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, ref_of
-from ingressctl.core import backends, naming
+from ingressctl.core import naming
+from ingressctl.core.calls import backends
 from ingressctl.core.deferred import DeferredModule
 from ingressctl.core.kinds import KNATIVE_SERVICE
 from ingressctl.core.model import Service

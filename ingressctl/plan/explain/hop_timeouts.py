@@ -9,7 +9,7 @@ from ingressctl.api.knative.admission import defaulting
 from ingressctl.api.kserve import inferenceservices
 from ingressctl.api.kserve.configmaps import ConfigError
 from ingressctl.api.refs import Raw, Ref, controller_ref
-from ingressctl.core import backends
+from ingressctl.core.calls import backends
 from ingressctl.core.kinds import KNATIVE_REVISION, KNATIVE_SERVICE
 from ingressctl.core.model import Service, WeightedBackend
 from ingressctl.core.provider import get_traits

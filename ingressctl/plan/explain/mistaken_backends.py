@@ -10,7 +10,7 @@ from typing import Literal
 from ingressctl.api.formats.messages import spelling
 from ingressctl.api.kserve.inferenceservices import COMPONENTS
 from ingressctl.api.refs import controller_of, ref_of
-from ingressctl.core import backends
+from ingressctl.core.calls import backends
 from ingressctl.core.kinds import KNATIVE_SERVICE, SERVICE
 from ingressctl.core.model import Service, WeightedBackend
 from ingressctl.core.snapshot import Reader

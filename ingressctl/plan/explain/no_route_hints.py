@@ -18,9 +18,11 @@ from ingressctl.api.kserve.inferencegraphs import KIND as GRAPH
 from ingressctl.api.kserve.inferenceservices import KIND, STOP_ANNOTATION
 from ingressctl.api.kserve.recorded_mode import read_mode
 from ingressctl.api.refs import Kind, Raw, Ref, owner_of, ref_of
-from ingressctl.core import finding_facts, findings, losses, presence
+from ingressctl.core import finding_facts, findings
 from ingressctl.core.kinds import SERVICE
+from ingressctl.core.missing_objects import presence
 from ingressctl.core.provider import Provider
+from ingressctl.core.provider_support import losses
 from ingressctl.core.results.outcome import Finding, Origin
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Reader, Snapshot

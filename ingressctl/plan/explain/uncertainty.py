@@ -9,7 +9,6 @@ from ingressctl.api.formats.mappings import get_list, get_text, list_items
 from ingressctl.api.formats.regexes import re2
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, controller_of, owner_of, ref_of
-from ingressctl.core.installed import find_traits
 from ingressctl.core.kinds import (
     ENVOY_FILTER,
     GATEWAY,
@@ -18,6 +17,7 @@ from ingressctl.core.kinds import (
     KNATIVE_ROUTE,
     LLM_INFERENCE_SERVICE,
 )
+from ingressctl.core.provider_support.installed import find_traits
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.checks import get_spec
 from ingressctl.core.table import Hop, NoRoute, Request, Table, TableRule, host_matches, mismatch

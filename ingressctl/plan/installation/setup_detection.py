@@ -21,7 +21,7 @@ from ingressctl.api.kserve import (
 )
 from ingressctl.api.records import Record, replace
 from ingressctl.api.refs import Raw, kind_of, owner_of, ref_of
-from ingressctl.core.controller import Setup
+from ingressctl.core.controllers.controller import Setup
 from ingressctl.core.drift import managed_fields
 from ingressctl.core.kinds import (
     CONFIG_MAP,

@@ -8,8 +8,8 @@ from ingressctl.api.formats.mappings import get_text
 from ingressctl.api.formats.messages.spelling import format_list
 from ingressctl.api.kserve import configmaps, inferenceservices
 from ingressctl.api.refs import Ref
-from ingressctl.core import losses
 from ingressctl.core.findings import is_warning_or_error
+from ingressctl.core.provider_support import losses
 from ingressctl.core.snapshot import Reader
 from ingressctl.plan.preview.provider_output import RenderResult, is_served_by_xds
 from ingressctl.plan.simulate import revision_history

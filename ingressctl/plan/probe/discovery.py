@@ -7,8 +7,8 @@ from collections.abc import Iterable, Iterator
 from ingressctl.api.formats.mappings import get_list, get_mapping, get_text, list_items
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, controller_of, ref_of
-from ingressctl.core.installed import find_traits
 from ingressctl.core.kinds import GATEWAY, SERVICE
+from ingressctl.core.provider_support.installed import find_traits
 from ingressctl.core.routing import gateway_services
 from ingressctl.core.snapshot import Reader
 from ingressctl.plan.installation import controllers

@@ -11,8 +11,8 @@ from ingressctl.api.kserve import inferenceservices, rollouts
 from ingressctl.api.kserve.inferenceservices import OPTIONAL_COMPONENTS
 from ingressctl.api.records import Record, replace
 from ingressctl.api.refs import Raw, Ref, annotations_of, owner_of, ref_of, uid_of
-from ingressctl.core import backends
 from ingressctl.core.access import policy
+from ingressctl.core.calls import backends
 from ingressctl.core.kinds import AUTHORIZATION_POLICY
 from ingressctl.core.model import Service, Target
 from ingressctl.core.snapshot import Reader

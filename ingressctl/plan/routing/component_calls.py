@@ -19,7 +19,7 @@ from ingressctl.api.kserve.inferenceservices import (
 )
 from ingressctl.api.records import Record, replace
 from ingressctl.api.refs import Ref
-from ingressctl.core import backends
+from ingressctl.core.calls import backends
 from ingressctl.core.kinds import KNATIVE_SERVICE
 from ingressctl.core.model import Service, Target
 from ingressctl.core.snapshot import Reader

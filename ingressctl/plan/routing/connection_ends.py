@@ -10,8 +10,8 @@ from ingressctl.api.knative import ports
 from ingressctl.api.kserve import route_labels
 from ingressctl.api.records import Record
 from ingressctl.api.refs import Raw, Ref, controller_of, labels_of, ref_of
-from ingressctl.core.installed import find_traits
 from ingressctl.core.kinds import GATEWAY, SERVICE
+from ingressctl.core.provider_support.installed import find_traits
 from ingressctl.core.routing.headless import is_headless
 from ingressctl.core.routing.network_policies import Pods, Port
 from ingressctl.core.snapshot import Reader

@@ -13,8 +13,9 @@ from ingressctl.api.formats.network import urls
 from ingressctl.api.kserve import configmaps
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, kind_of, owner_of
-from ingressctl.core import naming, presence
+from ingressctl.core import naming
 from ingressctl.core.kinds import CONFIG_MAP, HTTP_ROUTE, KNATIVE_SERVICE, LLM_INFERENCE_SERVICE
+from ingressctl.core.missing_objects import presence
 from ingressctl.core.provider import empty_output
 from ingressctl.core.routing import knative_hosts
 from ingressctl.core.settings import Settings

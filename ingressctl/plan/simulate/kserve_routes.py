@@ -17,9 +17,9 @@ from ingressctl.api.kserve.releases import Feature
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, kind_of, owner_of, ref_of, uid_of
 from ingressctl.core.drift import managed_fields
-from ingressctl.core.extensions import get_format
 from ingressctl.core.kinds import CONFIG_MAP, HTTP_ROUTE
 from ingressctl.core.provider import Provider
+from ingressctl.core.provider_support.extensions import get_format
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Reader

@@ -12,8 +12,8 @@ from typing import Literal, NamedTuple
 
 from ingressctl.api.formats.regexes import re2, regex_samples
 from ingressctl.api.records import replace
+from ingressctl.core.matching.rule_index import RuleIndex
 from ingressctl.core.model import HeaderMatch, Match, PathMatch
-from ingressctl.core.rule_index import RuleIndex
 from ingressctl.core.table import (
     MODEL_HEADER,
     Request,

@@ -17,7 +17,7 @@ from ingressctl.api.kserve import inferencegraphs, inferenceservices, model_name
 from ingressctl.api.kserve.inferenceservices import SOURCE_URI_ANNOTATION
 from ingressctl.api.kserve.pod_texts import STORAGE_PATH_PREFIX
 from ingressctl.api.refs import Kind, Raw, Ref, controller_ref, ref_of, uid_of
-from ingressctl.core import backends
+from ingressctl.core.calls import backends
 from ingressctl.core.deferred import DeferredModule
 from ingressctl.core.kinds import (
     DEPLOYMENT,

@@ -11,8 +11,8 @@ from datetime import datetime
 
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, annotations_of, controller_ref, labels_of, ref_of
-from ingressctl.core import presence
 from ingressctl.core.kinds import KNATIVE_INGRESS, KNATIVE_SERVICE
+from ingressctl.core.missing_objects import presence
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.core.source.checks import get_spec

@@ -9,7 +9,8 @@ from typing import Any
 from ingressctl.api import dns
 from ingressctl.api.formats.mappings import omit_empty
 from ingressctl.api.records import replace
-from ingressctl.core import cors, emitting
+from ingressctl.core import emitting
+from ingressctl.core.matching import cors
 from ingressctl.core.model import (
     REFUSAL_STATUS,
     Cors,

@@ -8,10 +8,9 @@ from types import MappingProxyType
 from ingressctl.api.formats import request_metrics
 from ingressctl.api.kserve.configmaps import ConfigError
 from ingressctl.api.refs import Raw, Ref
-from ingressctl.core import emitting, installed
+from ingressctl.core import emitting
 from ingressctl.core.backend_metrics import NamedMeter
 from ingressctl.core.control_annotations import is_external
-from ingressctl.core.extensions import Extensions
 from ingressctl.core.kinds import HTTP_PROXY, KNATIVE_INGRESS, SERVICE
 from ingressctl.core.lowering import Limits, lower
 from ingressctl.core.model import Route
@@ -29,6 +28,8 @@ from ingressctl.core.provider import (
     get_traits,
     reject_routes,
 )
+from ingressctl.core.provider_support import installed
+from ingressctl.core.provider_support.extensions import Extensions
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.routing import alias_service
 from ingressctl.core.snapshot import Kind, Reader

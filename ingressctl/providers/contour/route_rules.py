@@ -7,8 +7,9 @@ from collections.abc import Iterator, Sequence
 from ingressctl.api.formats.mappings import get_text
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref
-from ingressctl.core import naming, presence
+from ingressctl.core import naming
 from ingressctl.core.kinds import KNATIVE_SERVICE, SERVICE
+from ingressctl.core.missing_objects import presence
 from ingressctl.core.model import (
     Filter,
     PathMatch,

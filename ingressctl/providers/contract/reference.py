@@ -7,7 +7,8 @@ from collections.abc import Callable, Iterable, Iterator, Mapping
 from typing import TypeVar, get_args
 
 from ingressctl.api.records import replace
-from ingressctl.core import cors, table
+from ingressctl.core import table
+from ingressctl.core.matching import cors
 from ingressctl.core.model import (
     ACME_PATH,
     GatewayRef,

@@ -9,11 +9,11 @@ import msgspec
 from ingressctl.api import dns
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, controller_ref, ref_of
-from ingressctl.core.extensions import list_resources
 from ingressctl.core.kinds import SERVICE
 from ingressctl.core.model import GatewayRef, Route
 from ingressctl.core.passes import visibility
 from ingressctl.core.provider import Provider, ProviderOutput, get_traits, validate_output
+from ingressctl.core.provider_support.extensions import list_resources
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.core.table import Table

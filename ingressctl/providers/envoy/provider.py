@@ -14,7 +14,6 @@ from ingressctl.api.formats.network import certificates
 from ingressctl.api.refs import Raw
 from ingressctl.core.backend_metrics import NamedMeter
 from ingressctl.core.deferred import DeferredModule
-from ingressctl.core.extensions import Extensions
 from ingressctl.core.kinds import ENDPOINT_SLICE
 from ingressctl.core.model import Route
 from ingressctl.core.provider import (
@@ -29,6 +28,7 @@ from ingressctl.core.provider import (
     concat_outputs,
     empty_output,
 )
+from ingressctl.core.provider_support.extensions import Extensions
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.routing import alias_service
 from ingressctl.core.snapshot import Kind, Reader

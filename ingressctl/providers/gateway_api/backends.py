@@ -11,8 +11,8 @@ from collections.abc import Iterator, Mapping
 from typing import Any
 
 from ingressctl.api.refs import Raw, Ref, is_alias
-from ingressctl.core import presence
 from ingressctl.core.kinds import HTTP_ROUTE, POOLS, REFERENCE_GRANT, SERVICE
+from ingressctl.core.missing_objects import presence
 from ingressctl.core.model import External, Service, Target, WeightedBackend
 from ingressctl.core.routing.service_protocols import list_ports
 from ingressctl.core.snapshot import Kind, Reader

@@ -8,7 +8,8 @@ from ingressctl.api.formats.mappings import omit_empty
 from ingressctl.api.gateway_features import Feature
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw
-from ingressctl.core import cors, emitting
+from ingressctl.core import emitting
+from ingressctl.core.matching import cors
 from ingressctl.core.model import Cors, HeaderMatch, Route
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader

@@ -11,7 +11,6 @@ from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.api.switches import Switch
 from ingressctl.core import emitting, lowering
 from ingressctl.core.backend_metrics import COUNT_BACKENDS
-from ingressctl.core.extensions import Extensions
 from ingressctl.core.kinds import GATEWAY, GRPC_ROUTE, HTTP_ROUTE, REFERENCE_GRANT, SERVICE
 from ingressctl.core.model import NO_TIMEOUT, HostGroup, Route
 from ingressctl.core.provider import (
@@ -27,6 +26,7 @@ from ingressctl.core.provider import (
     empty_output,
     reject_routes,
 )
+from ingressctl.core.provider_support.extensions import Extensions
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.routing import alias_service
 from ingressctl.core.snapshot import Kind, Reader

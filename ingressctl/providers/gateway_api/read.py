@@ -15,8 +15,8 @@ from functools import partial
 from ingressctl.api.records import Record, replace
 from ingressctl.api.refs import Raw, Ref, kind_of, ref_of
 from ingressctl.core.kinds import GRPC_ROUTE
+from ingressctl.core.matching.normalization import Normalization
 from ingressctl.core.model import MESH, Match, PathMatch, Service, WeightedBackend
-from ingressctl.core.normalization import Normalization
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.routing import mesh_config
 from ingressctl.core.snapshot import Reader

@@ -12,7 +12,7 @@ from typing import Any, Literal
 
 from ingressctl.api.records import Record
 from ingressctl.api.refs import Raw, Ref, ref_of
-from ingressctl.core import namespace_selectors
+from ingressctl.core.missing_objects import namespace_selectors
 from ingressctl.core.model import MESH
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Kind, Reader

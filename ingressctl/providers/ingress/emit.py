@@ -5,8 +5,8 @@ from __future__ import annotations
 from typing import Any
 
 from ingressctl.core import emitting
-from ingressctl.core.losses import has_lost_split, merge
 from ingressctl.core.model import HostGroup, Match, Route, Rule, Service, WeightedBackend
+from ingressctl.core.provider_support.losses import has_lost_split, merge
 from ingressctl.core.results.outcome import Finding
 
 API_VERSION = "networking.k8s.io/v1"

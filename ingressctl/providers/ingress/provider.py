@@ -7,8 +7,8 @@ from types import MappingProxyType
 
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, ref_of
-from ingressctl.core import lowering, remedies
-from ingressctl.core.extensions import Extensions
+from ingressctl.core import lowering
+from ingressctl.core.controllers import remedies
 from ingressctl.core.kinds import INGRESS, INGRESS_CLASS
 from ingressctl.core.model import Route
 from ingressctl.core.provider import (
@@ -19,6 +19,7 @@ from ingressctl.core.provider import (
     concat_outputs,
     empty_output,
 )
+from ingressctl.core.provider_support.extensions import Extensions
 from ingressctl.core.snapshot import Kind, Reader
 from ingressctl.core.table import Table
 from ingressctl.providers.ingress import emit, read

@@ -6,7 +6,7 @@ their `authority`. Giving every host all rules would make the table quadratic in
 
 from __future__ import annotations
 
-from ingressctl.core.rule_index import PrefixMap, get_host_prefix
+from ingressctl.core.matching.rule_index import PrefixMap, get_host_prefix
 from ingressctl.core.table import TableRule, pattern_fault
 
 _MIN_DIVIDED_RULES = 48

@@ -17,7 +17,8 @@ from ingressctl.api.formats.mappings import omit_empty
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw
 from ingressctl.api.switches import Switch
-from ingressctl.core import cors, emitting
+from ingressctl.core import emitting
+from ingressctl.core.matching import cors
 from ingressctl.core.model import (
     ACME_PATH,
     ANY,

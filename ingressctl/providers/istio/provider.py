@@ -8,7 +8,6 @@ from types import MappingProxyType
 from ingressctl.api.formats import request_metrics
 from ingressctl.api.refs import Raw
 from ingressctl.core.backend_metrics import NamedMeter
-from ingressctl.core.extensions import Extensions
 from ingressctl.core.kinds import ISTIO_GATEWAY, SERVICE, VIRTUAL_SERVICE
 from ingressctl.core.model import Route
 from ingressctl.core.provider import (
@@ -23,6 +22,7 @@ from ingressctl.core.provider import (
     concat_outputs,
     empty_output,
 )
+from ingressctl.core.provider_support.extensions import Extensions
 from ingressctl.core.routing import alias_service
 from ingressctl.core.snapshot import Kind, Reader
 from ingressctl.core.table import Table

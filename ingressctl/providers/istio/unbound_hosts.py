@@ -10,8 +10,8 @@ from collections.abc import Iterable, Sequence
 from ingressctl.api.kserve import configmaps, inferenceservices
 from ingressctl.api.refs import Ref
 from ingressctl.api.switches import Switch
-from ingressctl.core import presence
 from ingressctl.core.kinds import ISTIO_GATEWAY
+from ingressctl.core.missing_objects import presence
 from ingressctl.core.model import Route
 from ingressctl.core.provider import Readiness
 from ingressctl.core.results.gateway_waits import GatewayWait

@@ -14,7 +14,6 @@ from ingressctl.api import dns
 from ingressctl.api.formats.go import durations
 from ingressctl.api.refs import Raw, Ref, kind_of, ref_of
 from ingressctl.core import emitting, lowering
-from ingressctl.core.extensions import Extensions
 from ingressctl.core.model import Route
 from ingressctl.core.provider import (
     Capability,
@@ -23,6 +22,7 @@ from ingressctl.core.provider import (
     concat_outputs,
     empty_output,
 )
+from ingressctl.core.provider_support.extensions import Extensions
 from ingressctl.core.results.gateway_waits import GatewayWait
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Kind, Reader

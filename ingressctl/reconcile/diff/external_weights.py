@@ -18,8 +18,8 @@ from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, annotations_of, ref_of
 from ingressctl.api.switches import Switch
 from ingressctl.core.control_annotations import is_external
-from ingressctl.core.extensions import get_format
 from ingressctl.core.provider import ProviderOutput
+from ingressctl.core.provider_support.extensions import get_format
 from ingressctl.core.snapshot import Reader
 from ingressctl.sources import registry
 

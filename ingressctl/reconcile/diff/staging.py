@@ -10,8 +10,8 @@ from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, owner_of, ref_of
 from ingressctl.core import waits
 from ingressctl.core.control_annotations import is_external, is_paused
-from ingressctl.core.extensions import get_format
 from ingressctl.core.provider import ProviderOutput
+from ingressctl.core.provider_support.extensions import get_format
 from ingressctl.core.results.outcome import Patch
 from ingressctl.core.routing.stages import Stage, Step
 from ingressctl.core.snapshot import Reader

@@ -13,8 +13,8 @@ from ingressctl.api.kserve.inferenceservices import GROUP
 from ingressctl.api.refs import Owner, Raw, Ref, annotations_of, controller_ref, is_alias, ref_of
 from ingressctl.api.switches import Switch
 from ingressctl.core.drift import managed_fields
-from ingressctl.core.extensions import get_format
 from ingressctl.core.kinds import KNATIVE_INGRESS, LLM_INFERENCE_SERVICE, SERVICE
+from ingressctl.core.provider_support.extensions import get_format
 from ingressctl.core.results.outcome import Finding, PrunePolicy
 from ingressctl.core.routing import alias_service
 from ingressctl.core.snapshot import Kind, Reader

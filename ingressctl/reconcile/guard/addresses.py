@@ -12,9 +12,9 @@ from ingressctl.api.formats.mappings import get_mapping, list_items
 from ingressctl.api.refs import Kind, Raw, Ref, kind_of, owner_of, ref_of
 from ingressctl.core import naming
 from ingressctl.core.control_annotations import is_paused
-from ingressctl.core.extensions import get_format
 from ingressctl.core.kinds import HTTP_ROUTE, INGRESS, INGRESS_CLASS, ISTIO_GATEWAY, VIRTUAL_SERVICE
 from ingressctl.core.model import Route
+from ingressctl.core.provider_support.extensions import get_format
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.status import conditions, route_record, stored_routes
 from ingressctl.providers.gateway_api.emit import format_parent_name

@@ -10,9 +10,9 @@ from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, annotations_of, is_alias, kind_of, owner_of, ref_of
 from ingressctl.core import naming
 from ingressctl.core.control_annotations import PROVISIONAL_HOSTS, is_paused
-from ingressctl.core.extensions import get_format
 from ingressctl.core.model import Route
 from ingressctl.core.provider import Provider
+from ingressctl.core.provider_support.extensions import get_format
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.core.status import route_record

@@ -12,9 +12,9 @@ from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, labels_of, owner_of, ref_of
 from ingressctl.core import findings
 from ingressctl.core.access import checks
-from ingressctl.core.extensions import get_format
 from ingressctl.core.kinds import KNATIVE_SERVICE
 from ingressctl.core.model import Access, Route
+from ingressctl.core.provider_support.extensions import get_format
 from ingressctl.core.results.outcome import Event, Finding, Outcome
 from ingressctl.core.route_format import Backend
 from ingressctl.core.routing import knative_hosts

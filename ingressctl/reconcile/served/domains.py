@@ -14,8 +14,8 @@ from ingressctl.api.switches import Switch
 from ingressctl.core import naming
 from ingressctl.core.control_annotations import is_paused
 from ingressctl.core.drift import managed_fields
-from ingressctl.core.extensions import get_format
 from ingressctl.core.model import Host
+from ingressctl.core.provider_support.extensions import get_format
 from ingressctl.core.snapshot import Reader
 from ingressctl.reconcile.served.state import Served
 

@@ -14,7 +14,7 @@ from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.formats.merge_patch import build_merge_patch
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, ref_of, version_of
-from ingressctl.core.extensions import get_format
+from ingressctl.core.provider_support.extensions import get_format
 from ingressctl.core.results.outcome import Patch
 from ingressctl.core.snapshot import Reader
 from ingressctl.extensions.second_hop import envoy_hop

@@ -5,7 +5,7 @@ from __future__ import annotations
 from ingressctl.api.records import replace
 from ingressctl.api.refs import ref_of
 from ingressctl.core.control_annotations import is_external
-from ingressctl.core.installed import find_traits
+from ingressctl.core.provider_support.installed import find_traits
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader
 from ingressctl.extensions.second_hop import envoy_hop, hop_routes

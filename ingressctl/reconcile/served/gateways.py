@@ -12,8 +12,8 @@ from ingressctl.api.knative import ingresses
 from ingressctl.api.kserve.configmaps import ConfigError
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, labels_of, ref_of
-from ingressctl.core.extensions import get_format
 from ingressctl.core.model import Route
+from ingressctl.core.provider_support.extensions import get_format
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source import cluster_local

@@ -19,9 +19,9 @@ from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, kind_of, owner_of, ref_of
 from ingressctl.api.switches import Switch
 from ingressctl.core import waits
-from ingressctl.core.extensions import get_format
 from ingressctl.core.kinds import HTTP_ROUTE
 from ingressctl.core.provider import ProviderOutput
+from ingressctl.core.provider_support.extensions import get_format
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.status import conditions, stored_routes
 from ingressctl.providers.gateway_api import emit

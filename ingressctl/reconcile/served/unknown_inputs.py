@@ -8,7 +8,8 @@ from __future__ import annotations
 
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, ref_of
-from ingressctl.core import gaps, kinds
+from ingressctl.core import kinds
+from ingressctl.core.missing_objects import gaps
 from ingressctl.core.results.outcome import KEEP_ALL, Child, Event, Outcome
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source import cluster_local

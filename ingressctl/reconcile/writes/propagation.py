@@ -42,9 +42,10 @@ from urllib.parse import urlsplit
 from ingressctl.api.formats.mappings import get_mapping, list_items
 from ingressctl.api.refs import Kind, Raw, Ref, kind_of, owner_of, ref_of
 from ingressctl.api.switches import Switch
-from ingressctl.core import gaps, naming, waits
+from ingressctl.core import naming, waits
 from ingressctl.core.drift import managed_fields
 from ingressctl.core.kinds import SERVICE
+from ingressctl.core.missing_objects import gaps
 from ingressctl.core.results.gateway_waits import GatewayWait
 from ingressctl.core.routing import alias_service
 from ingressctl.core.settings import Settings

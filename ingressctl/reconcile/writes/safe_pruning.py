@@ -21,10 +21,10 @@ from ingressctl.api.refs import (
     uid_of,
 )
 from ingressctl.api.switches import Switch
-from ingressctl.core import gaps
 from ingressctl.core.control_annotations import PROVISIONAL_HOSTS, is_paused
-from ingressctl.core.extensions import get_format
 from ingressctl.core.kinds import HTTP_ROUTE
+from ingressctl.core.missing_objects import gaps
+from ingressctl.core.provider_support.extensions import get_format
 from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.core.status import conditions
 from ingressctl.core.values import Value

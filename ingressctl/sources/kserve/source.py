@@ -13,8 +13,8 @@ from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, kind_of
 from ingressctl.core.access import protection
 from ingressctl.core.deferred import DeferredModule
-from ingressctl.core.installed import find_traits
 from ingressctl.core.kinds import COLLECTOR, CONFIG_MAP, POD, SECRET, Resource
+from ingressctl.core.provider_support.installed import find_traits
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source import permissions
 from ingressctl.core.source.columns import Cell, Column, build_status_cell

@@ -5,7 +5,7 @@ from typing import get_args
 import pytest
 
 from ingressctl.core.compat.differences import BETTER, KSERVE
-from ingressctl.core.controller import Setup
+from ingressctl.core.controllers.controller import Setup
 from ingressctl.core.settings import Settings
 
 

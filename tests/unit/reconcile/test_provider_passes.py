@@ -6,7 +6,7 @@ import pytest
 
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Ref, ref_of
-from ingressctl.core.installed import load_providers
+from ingressctl.core.provider_support.installed import load_providers
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Snapshot
 from ingressctl.core.status import conditions, route_status

@@ -12,7 +12,7 @@ from ingressctl.cli.canary import changes
 from ingressctl.cli.canary.compare import routes
 from ingressctl.cli.canary.target import Target
 from ingressctl.cli.exit_status import CommandError
-from ingressctl.core import remedies
+from ingressctl.core.controllers import remedies
 from ingressctl.core.kinds import DEPLOYMENT, KNATIVE_REVISION
 from ingressctl.core.source.canary_edits import Request
 from ingressctl.extensions.second_hop import envoy_hop

@@ -6,8 +6,8 @@ from collections.abc import Iterator
 
 from ingressctl.api.gateway_features import Feature, Implementation
 from ingressctl.api.refs import Raw, Ref, ref_of
-from ingressctl.core import remedies
-from ingressctl.core.controller import Controller
+from ingressctl.core.controllers import remedies
+from ingressctl.core.controllers.controller import Controller
 from ingressctl.core.kinds import (
     GATEWAY,
     GRPC_ROUTE,

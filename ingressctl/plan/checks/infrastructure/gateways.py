@@ -10,7 +10,6 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ingressctl.api.refs import Ref, ref_of
-from ingressctl.core import presence
 from ingressctl.core.kinds import (
     GATEWAY,
     GATEWAY_CLASS,
@@ -22,6 +21,7 @@ from ingressctl.core.kinds import (
     LISTENER_SET,
     VIRTUAL_SERVICE,
 )
+from ingressctl.core.missing_objects import presence
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.routing import missing_gateways
 from ingressctl.core.snapshot import Kind

@@ -11,8 +11,8 @@ from collections.abc import Iterator
 from ingressctl.api.annotations.registry import KSERVE
 from ingressctl.api.refs import Raw, kind_of
 from ingressctl.core.access import controller_annotations, policy
-from ingressctl.core.extensions import get_format
 from ingressctl.core.kinds import HTTP_ROUTE, INGRESS, OPENSHIFT_ROUTE
+from ingressctl.core.provider_support.extensions import get_format
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.checks import CheckContext, ResultView

@@ -10,7 +10,7 @@ from collections.abc import Iterator
 
 from ingressctl.api.kserve import inferenceservices
 from ingressctl.api.refs import Raw, Ref
-from ingressctl.core import backends
+from ingressctl.core.calls import backends
 from ingressctl.core.kinds import INGRESS
 from ingressctl.core.model import Service, WeightedBackend
 from ingressctl.core.results.outcome import Finding

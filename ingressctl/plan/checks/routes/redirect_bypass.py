@@ -9,7 +9,7 @@ from collections.abc import Iterator
 
 from ingressctl.api.annotations import keys
 from ingressctl.api.refs import Ref, annotations_of
-from ingressctl.core import remedies
+from ingressctl.core.controllers import remedies
 from ingressctl.core.kinds import INFERENCE_GRAPH, INFERENCE_SERVICE
 from ingressctl.core.model import Redirect
 from ingressctl.core.results.outcome import Finding

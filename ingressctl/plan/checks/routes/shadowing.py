@@ -13,7 +13,7 @@ from typing import NamedTuple
 from ingressctl.api.kserve import llm_services
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, controller_of, labels_of
-from ingressctl.core import remedies
+from ingressctl.core.controllers import remedies
 from ingressctl.core.kinds import HTTP_ROUTE, INGRESS, LLM_INFERENCE_SERVICE, VIRTUAL_SERVICE
 from ingressctl.core.model import Target
 from ingressctl.core.results.outcome import Finding

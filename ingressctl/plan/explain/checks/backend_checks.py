@@ -6,9 +6,9 @@ from collections.abc import Iterator
 
 from ingressctl.api.refs import Raw, Ref, controller_ref, is_alias, ref_of
 from ingressctl.core import naming
-from ingressctl.core.installed import find_traits
 from ingressctl.core.kinds import DESTINATION_RULE, HTTP_ROUTE
 from ingressctl.core.model import Service
+from ingressctl.core.provider_support.installed import find_traits
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.checks import get_spec

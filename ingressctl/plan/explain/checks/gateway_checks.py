@@ -10,8 +10,8 @@ from collections.abc import Iterator
 from itertools import product
 
 from ingressctl.api.refs import Raw, controller_of, ref_of
-from ingressctl.core import presence
 from ingressctl.core.kinds import DEPLOYMENT, GATEWAY, ISTIO_GATEWAY, SERVICE
+from ingressctl.core.missing_objects import presence
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.checks import get_spec

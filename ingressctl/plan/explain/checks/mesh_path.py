@@ -7,7 +7,8 @@ from collections.abc import Iterator
 from ingressctl.api.knative import ports
 from ingressctl.api.knative.names import build_deployment_name
 from ingressctl.api.refs import Raw, Ref, annotations_of, labels_of, ref_of
-from ingressctl.core import backends, naming
+from ingressctl.core import naming
+from ingressctl.core.calls import backends
 from ingressctl.core.kinds import (
     AUTHORIZATION_POLICY,
     DEPLOYMENT,

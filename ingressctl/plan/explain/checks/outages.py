@@ -6,9 +6,9 @@ from ingressctl.api import calls
 from ingressctl.api.formats.mappings import get_list, get_mapping, get_text
 from ingressctl.api.records import Record, replace
 from ingressctl.api.refs import Ref
-from ingressctl.core.installed import find_traits
 from ingressctl.core.kinds import NETWORK_POLICY
 from ingressctl.core.model import Service
+from ingressctl.core.provider_support.installed import find_traits
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.routing import network_policies
 from ingressctl.core.routing.headless import is_headless

@@ -7,10 +7,10 @@ from collections.abc import Iterator
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Ref, controller_of, labels_of, ref_of
 from ingressctl.api.switches import Switch
-from ingressctl.core import remedies
 from ingressctl.core.compat import differences
-from ingressctl.core.installed import find_traits
+from ingressctl.core.controllers import remedies
 from ingressctl.core.model import Service
+from ingressctl.core.provider_support.installed import find_traits
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.checks import get_spec

@@ -11,8 +11,9 @@ from collections.abc import Iterator, Mapping
 from ingressctl.api.formats.messages import spelling
 from ingressctl.api.kserve import inferenceservices
 from ingressctl.api.refs import Raw, Ref, controller_of, is_alias, ref_of
-from ingressctl.core import naming, presence
+from ingressctl.core import naming
 from ingressctl.core.kinds import KNATIVE_SERVICE, SERVICE
+from ingressctl.core.missing_objects import presence
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.checks import get_spec

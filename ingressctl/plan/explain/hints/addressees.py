@@ -9,7 +9,7 @@ from ingressctl.api.formats.messages.spelling import build_word_pattern
 from ingressctl.api.kserve import inferencegraphs, inferenceservices
 from ingressctl.api.kserve.recorded_mode import read_mode
 from ingressctl.api.refs import Raw, Ref, controller_of, ref_of
-from ingressctl.core import backends
+from ingressctl.core.calls import backends
 from ingressctl.core.kinds import KNATIVE_SERVICE
 from ingressctl.core.snapshot import Snapshot
 from ingressctl.core.table import Hop, Request

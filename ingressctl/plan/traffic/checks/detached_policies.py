@@ -6,8 +6,8 @@ from collections.abc import Iterator
 
 from ingressctl.api.formats.mappings import get_list, get_mapping, get_text
 from ingressctl.api.refs import Raw, Ref, ref_of
-from ingressctl.core import presence
 from ingressctl.core.kinds import GATEWAY, HTTP_ROUTE, KNATIVE_SERVICE
+from ingressctl.core.missing_objects import presence
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.checks import CheckContext

@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from ingressctl.api.knative.ingresses import INGRESS_LABEL
 from ingressctl.api.kserve import inferenceservices, route_labels
 from ingressctl.api.refs import Raw, Ref, labels_of, ref_of
-from ingressctl.core import remedies
+from ingressctl.core.controllers import remedies
 from ingressctl.core.kinds import GATEWAY, KNATIVE_SERVICE
 from ingressctl.core.model import Service
 from ingressctl.core.results.outcome import Finding

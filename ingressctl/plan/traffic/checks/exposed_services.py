@@ -9,8 +9,8 @@ from ingressctl.api.formats.network import urls
 from ingressctl.api.kserve import inferencegraphs, inferenceservices
 from ingressctl.api.kserve.recorded_mode import read_mode
 from ingressctl.api.refs import Raw, Ref, labels_of, owner_of, ref_of
-from ingressctl.core import remedies
 from ingressctl.core.access import policy
+from ingressctl.core.controllers import remedies
 from ingressctl.core.kinds import HTTP_ROUTE, INGRESS, KNATIVE_SERVICE, SERVICE
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader

@@ -13,11 +13,11 @@ from typing import NamedTuple
 from ingressctl.api.formats.messages.spelling import format_list
 from ingressctl.api.kserve import configmaps
 from ingressctl.api.refs import Ref, annotations_of
-from ingressctl.core import remedies
 from ingressctl.core.access import controller_annotations
-from ingressctl.core.extensions import get_format
+from ingressctl.core.controllers import remedies
 from ingressctl.core.kinds import INGRESS
 from ingressctl.core.model import Redirect
+from ingressctl.core.provider_support.extensions import get_format
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.table import Request
 from ingressctl.finding_codes import codes

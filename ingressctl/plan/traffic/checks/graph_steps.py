@@ -12,8 +12,10 @@ from ingressctl.api.admission.graphs import locations
 from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.kserve import inferencegraphs, inferenceservices
 from ingressctl.api.refs import Raw, Ref, annotations_of, is_alias, labels_of, ref_of
-from ingressctl.core import backends, naming, presence
+from ingressctl.core import naming
+from ingressctl.core.calls import backends
 from ingressctl.core.kinds import SERVICE
+from ingressctl.core.missing_objects import presence
 from ingressctl.core.model import Service
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.routing import service_protocols

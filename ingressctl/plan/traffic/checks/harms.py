@@ -7,13 +7,14 @@ from collections.abc import Iterator, Mapping
 
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Ref, ref_of
-from ingressctl.core import naming, presence
+from ingressctl.core import naming
 from ingressctl.core.kinds import (
     GATEWAY,
     HTTP_ROUTE,
     ISTIO_GATEWAY,
     VIRTUAL_SERVICE,
 )
+from ingressctl.core.missing_objects import presence
 from ingressctl.core.results.outcome import Finding
 from ingressctl.finding_codes import codes
 from ingressctl.plan.traffic import affected_requests, backend_owners, llm_selectors, main_url

@@ -10,7 +10,7 @@ from ingressctl.api.kserve import inferenceservices
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, annotations_of
 from ingressctl.api.traffic import FULL_PERCENT
-from ingressctl.core import backends
+from ingressctl.core.calls import backends
 from ingressctl.core.kinds import INFERENCE_GRAPH, SERVICE
 from ingressctl.core.source import cluster_local
 from ingressctl.plan.traffic.model import TrafficChange

@@ -11,8 +11,8 @@ from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.formats.regexes import re2
 from ingressctl.api.records import Record, replace
 from ingressctl.api.refs import Raw, Ref, controller_of, kind_of, labels_of, ref_of
-from ingressctl.core import presence
 from ingressctl.core.kinds import KNATIVE_SERVICE
+from ingressctl.core.missing_objects import presence
 from ingressctl.core.provider import list_route_kinds
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source import route_tables

@@ -9,7 +9,7 @@ from ingressctl.api import calls
 from ingressctl.api.formats.mappings import get_list, get_text
 from ingressctl.api.kserve import route_labels
 from ingressctl.api.refs import Ref, controller_of, labels_of, ref_of
-from ingressctl.core import backends
+from ingressctl.core.calls import backends
 from ingressctl.core.kinds import INFERENCE_GRAPH, SERVICE
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.routing.network_policies import Pods

@@ -11,7 +11,7 @@ from ingressctl.api.kserve import inferenceservices
 from ingressctl.api.kserve.inferenceservices import format_inference_paths
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, kind_of, ref_of
-from ingressctl.core import backends
+from ingressctl.core.calls import backends
 from ingressctl.core.deferred import DeferredModule
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.source.checks import CheckContext

@@ -8,8 +8,8 @@ from ingressctl.api.formats.mappings import omit_empty
 from ingressctl.api.knative.ingresses import KIngress, Path, Split
 from ingressctl.api.refs import Raw, Ref
 from ingressctl.api.switches import Switch
-from ingressctl.core import presence
 from ingressctl.core.kinds import SERVICE
+from ingressctl.core.missing_objects import presence
 from ingressctl.core.model import ACME_PATH
 from ingressctl.core.routing import service_protocols
 from ingressctl.core.snapshot import Reader

@@ -13,8 +13,8 @@ from typing import Any, get_args
 from ingressctl.api.records import Record, replace
 from ingressctl.api.refs import Owner
 from ingressctl.core import model
-from ingressctl.core.extensions import list_resources
 from ingressctl.core.provider import Capability, Provider, get_traits
+from ingressctl.core.provider_support.extensions import list_resources
 from ingressctl.providers.contract.fields import specimens
 from ingressctl.providers.contract.fields.specimens import (
     ACCESS,

@@ -8,8 +8,8 @@ from ingressctl.api.formats.network import certificates
 from ingressctl.api.knative.ingresses import CLUSTER_LOCAL, EXTERNAL, KIngress
 from ingressctl.api.refs import Kind
 from ingressctl.api.switches import Switch
-from ingressctl.core import presence
 from ingressctl.core.kinds import ENDPOINT_SLICE, SECRET
+from ingressctl.core.missing_objects import presence
 from ingressctl.core.model import Route
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.results.shared_objects import SharedChanges

@@ -8,7 +8,7 @@ from envoy.config.route.v3 import route_components_pb2 as components
 from envoy.extensions.filters.http.cors.v3 import cors_pb2
 from envoy.type.matcher.v3 import string_pb2
 
-from ingressctl.core import cors
+from ingressctl.core.matching import cors
 from ingressctl.core.model import ACME_PATH, Cors, HeaderMatch, Match, PathMatch
 from ingressctl.providers.envoy import matches, names
 from ingressctl.providers.envoy.host_bindings import HostBinding

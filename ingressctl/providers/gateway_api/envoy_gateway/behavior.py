@@ -9,8 +9,8 @@ from ingressctl.api.gateway_features import ENVOY_GATEWAY
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.core.kinds import GATEWAY
+from ingressctl.core.matching.normalization import Normalization
 from ingressctl.core.model import HeaderMatch
-from ingressctl.core.normalization import Normalization
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.checks import get_spec
 from ingressctl.core.table import TableRule

@@ -16,8 +16,8 @@ from ingressctl.api.formats.mappings import get_mapping, list_items
 from ingressctl.api.formats.selectors import LabelSelector, Selector
 from ingressctl.api.kinds import ENVOY_GATEWAY_GROUP, ENVOY_GATEWAY_POLICIES
 from ingressctl.api.refs import Kind, Raw, Ref, labels_of, ref_of
-from ingressctl.core import namespace_selectors
 from ingressctl.core.kinds import GATEWAY
+from ingressctl.core.missing_objects import namespace_selectors
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.checks import get_age_key, get_spec
 from ingressctl.providers.gateway_api import backends, route_attachment

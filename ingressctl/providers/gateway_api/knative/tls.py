@@ -8,8 +8,8 @@ from ingressctl.api.knative.ingresses import CLUSTER_LOCAL, EXTERNAL, KIngress
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, labels_of, ref_of
 from ingressctl.api.switches import Switch
-from ingressctl.core import presence
 from ingressctl.core.kinds import REFERENCE_GRANT, SECRET
+from ingressctl.core.missing_objects import presence
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.results.shared_objects import SharedChanges, SharedObject
 from ingressctl.core.snapshot import Reader

@@ -10,7 +10,7 @@ from ingressctl.api.knative.istio_config import ConfiguredGateway, IstioConfig
 from ingressctl.api.kserve.configmaps import ConfigError
 from ingressctl.api.refs import Raw, ref_of
 from ingressctl.api.switches import Switch
-from ingressctl.core import remedies
+from ingressctl.core.controllers import remedies
 from ingressctl.core.kinds import ISTIO_GATEWAY, SECRET, VIRTUAL_SERVICE
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.results.shared_objects import SharedChanges, SharedObject

@@ -6,11 +6,12 @@ from collections.abc import Iterable, Iterator
 
 from ingressctl.api.kserve import configmaps
 from ingressctl.api.refs import Ref, annotations_of, is_alias
-from ingressctl.core import naming, remedies
-from ingressctl.core.installed import find_traits
+from ingressctl.core import naming
+from ingressctl.core.controllers import remedies
 from ingressctl.core.kinds import CONFIG_MAP, KNATIVE_SERVICE, SERVICE, VIRTUAL_SERVICE
 from ingressctl.core.model import External, RewriteHost, Service, SetHeaders, WeightedBackend
 from ingressctl.core.provider import Traits
+from ingressctl.core.provider_support.installed import find_traits
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.routing import knative_gateways
 from ingressctl.core.snapshot import Reader

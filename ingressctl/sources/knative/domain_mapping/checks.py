@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ingressctl.api.refs import Raw, Ref, group_of, ref_of
-from ingressctl.core import presence
 from ingressctl.core.kinds import KNATIVE_SERVICE
+from ingressctl.core.missing_objects import presence
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.routing import knative_hosts
 from ingressctl.core.snapshot import Reader

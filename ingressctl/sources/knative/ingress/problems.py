@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from ingressctl.api.formats.network import certificates
 from ingressctl.api.knative.ingresses import KIngress
 from ingressctl.api.refs import Ref
-from ingressctl.core import presence
+from ingressctl.core.missing_objects import presence
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.values import Value

@@ -11,7 +11,7 @@ from ingressctl.api.kserve import inferenceservices, route_labels
 from ingressctl.api.records import Record
 from ingressctl.api.refs import Raw, Ref, annotations_of, labels_of, ref_of
 from ingressctl.api.switches import Switch
-from ingressctl.core import remedies
+from ingressctl.core.controllers import remedies
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.routing import knative_hosts
 from ingressctl.core.snapshot import Reader

@@ -9,7 +9,7 @@ from ingressctl.api.kserve.releases import Feature
 from ingressctl.api.observed_generation import get_generation
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, annotations_of
-from ingressctl.core import remedies
+from ingressctl.core.controllers import remedies
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.canary_edits import CanaryError, Edit, Request
 from ingressctl.sources.kserve.canary_edits import knative_mode, standard_mode

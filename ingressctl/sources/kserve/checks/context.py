@@ -8,9 +8,9 @@ from ingressctl.api.kserve import configmaps
 from ingressctl.api.kserve.inferenceservices import KIND, FieldTypeError, InferenceService
 from ingressctl.api.kserve.recorded_mode import read_mode
 from ingressctl.api.refs import Raw, Ref
-from ingressctl.core.installed import find_traits
 from ingressctl.core.kinds import CONFIG_MAP
 from ingressctl.core.provider import RouteApi
+from ingressctl.core.provider_support.installed import find_traits
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.core.source.checks import CheckContext, ResultView, SimulationView

@@ -8,7 +8,7 @@ from ingressctl.api.kserve import configmaps
 from ingressctl.api.kserve.inferenceservices import MODE_ANNOTATION
 from ingressctl.api.refs import Raw, annotations_of, ref_of
 from ingressctl.api.switches import Switch
-from ingressctl.core.installed import select_provider as select_provider  # noqa: PLC0414
+from ingressctl.core.provider_support.installed import select_provider as select_provider  # noqa: PLC0414
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader
 from ingressctl.finding_codes import codes

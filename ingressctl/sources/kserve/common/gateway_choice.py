@@ -7,9 +7,9 @@ from collections.abc import Sequence
 from ingressctl.api.kserve.configmaps import IngressConfig
 from ingressctl.api.kserve.inferenceservices import GATEWAYS_ANNOTATION
 from ingressctl.api.refs import Raw, Ref, format_annotation_path, ref_of
-from ingressctl.core.installed import find_traits, suggest_providers
 from ingressctl.core.model import GatewayRef
 from ingressctl.core.provider import get_traits
+from ingressctl.core.provider_support.installed import find_traits, suggest_providers
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.gateway_choice import (

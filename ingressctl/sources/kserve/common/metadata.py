@@ -13,9 +13,9 @@ from ingressctl.api.annotations import keys
 from ingressctl.api.kserve import route_labels
 from ingressctl.api.refs import INGRESS_CLASS_ANNOTATION
 from ingressctl.api.switches import Switch
-from ingressctl.core.installed import find_traits
 from ingressctl.core.model import Pairs
 from ingressctl.core.passes import tenancy
+from ingressctl.core.provider_support.installed import find_traits
 from ingressctl.core.snapshot import Reader
 from ingressctl.sources.kserve.common import configuration
 from ingressctl.sources.kserve.common.configuration import KServeConfig

@@ -6,9 +6,9 @@ from functools import partial
 
 from ingressctl.api.kserve.configmaps import ConfigError
 from ingressctl.api.refs import Owner, ref_of
-from ingressctl.core.installed import find_traits
 from ingressctl.core.kinds import SERVICE
 from ingressctl.core.model import NO_TIMEOUT, Host, HostGroup, Route, Rule
+from ingressctl.core.provider_support.installed import find_traits
 from ingressctl.core.results.shared_objects import SharedChanges
 from ingressctl.core.snapshot import Reader
 from ingressctl.extensions.second_hop import hop_routes

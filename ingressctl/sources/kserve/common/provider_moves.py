@@ -9,10 +9,10 @@ from __future__ import annotations
 from ingressctl.api.knative import ingresses
 from ingressctl.api.kserve.configmaps import IngressConfig
 from ingressctl.api.refs import Ref
-from ingressctl.core.installed import find_traits
 from ingressctl.core.kinds import KNATIVE_INGRESS, SERVICE
 from ingressctl.core.model import External
 from ingressctl.core.provider import Provider
+from ingressctl.core.provider_support.installed import find_traits
 from ingressctl.core.snapshot import Reader
 from ingressctl.sources.kserve.common import deployment_modes, gateways
 

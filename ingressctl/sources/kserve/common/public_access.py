@@ -13,7 +13,7 @@ from ingressctl.api.kserve import cors
 from ingressctl.api.kserve.configmaps import IngressConfig
 from ingressctl.api.kserve.inferenceservices import TLS_ANNOTATION
 from ingressctl.api.records import replace
-from ingressctl.core.cors import build_policy
+from ingressctl.core.matching.cors import build_policy
 from ingressctl.core.model import Cors, Route, Tls
 from ingressctl.core.provider import get_traits
 from ingressctl.core.snapshot import Reader

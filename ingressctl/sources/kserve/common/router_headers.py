@@ -15,8 +15,8 @@ from ingressctl.api.kserve.inferenceservices import InferenceService
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, annotations_of, owner_of, ref_of
 from ingressctl.api.switches import Switch
-from ingressctl.core import backends
-from ingressctl.core.backends import Identity
+from ingressctl.core.calls import backends
+from ingressctl.core.calls.backends import Identity
 from ingressctl.core.kinds import (
     CONFIG_MAP,
     DEPLOYMENT,

@@ -9,7 +9,8 @@ from ingressctl.api.kserve.inferenceservices import InferenceService
 from ingressctl.api.kserve.releases import Feature
 from ingressctl.api.refs import Raw, Ref, uid_of
 from ingressctl.api.switches import Switch
-from ingressctl.core import callers, remedies
+from ingressctl.core.calls import callers
+from ingressctl.core.controllers import remedies
 from ingressctl.core.kinds import DEPLOYMENT, SERVICE
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader

@@ -12,7 +12,6 @@ from ingressctl.api.formats.go import durations
 from ingressctl.api.kserve.configmaps import IngressConfig
 from ingressctl.api.refs import Ref
 from ingressctl.api.switches import Switch
-from ingressctl.core.installed import find_traits
 from ingressctl.core.model import (
     NO_TIMEOUT,
     Host,
@@ -24,6 +23,7 @@ from ingressctl.core.model import (
     Service,
     WeightedBackend,
 )
+from ingressctl.core.provider_support.installed import find_traits
 from ingressctl.sources.kserve.common import (
     configuration,
     domain_templates,

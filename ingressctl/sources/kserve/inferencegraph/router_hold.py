@@ -12,10 +12,11 @@ from datetime import datetime
 from ingressctl.api.kserve.configmaps import ConfigError
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, ref_of
-from ingressctl.core import callers, waits
+from ingressctl.core import waits
 from ingressctl.core.access import policy
-from ingressctl.core.extensions import get_format
+from ingressctl.core.calls import callers
 from ingressctl.core.kinds import CONFIG_MAP, DEPLOYMENT, KNATIVE_INGRESS, KNATIVE_SERVICE, SERVICE
+from ingressctl.core.provider_support.extensions import get_format
 from ingressctl.core.results.outcome import Outcome
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source import cluster_local, privacy_signs

@@ -14,7 +14,8 @@ from ingressctl.api.kserve.inferencegraphs import Fallback, Node, Spec, Step
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Ref
 from ingressctl.api.switches import Switch
-from ingressctl.core import naming, presence, waits
+from ingressctl.core import naming, waits
+from ingressctl.core.missing_objects import presence
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.values import Value
 from ingressctl.sources.kserve.common import configuration, service_urls

@@ -10,8 +10,8 @@ from ingressctl.api.kserve.inferenceservices import InferenceService
 from ingressctl.api.kserve.releases import Feature
 from ingressctl.api.switches import Switch
 from ingressctl.core import naming
-from ingressctl.core.installed import find_traits
 from ingressctl.core.model import Host
+from ingressctl.core.provider_support.installed import find_traits
 from ingressctl.core.routing import knative_hosts
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.status import stored_routes

@@ -16,7 +16,7 @@ from ingressctl.api.kserve.inferenceservices import (
     InferenceService,
 )
 from ingressctl.api.refs import Raw, owner_of, ref_of
-from ingressctl.core import backends
+from ingressctl.core.calls import backends
 from ingressctl.core.model import Route
 from ingressctl.core.snapshot import Reader
 from ingressctl.sources.kserve.common import claim_priority, configuration, deployment_modes

@@ -13,9 +13,9 @@ from ingressctl.api.kserve.rollout_sizes import Scale
 from ingressctl.api.records import replace
 from ingressctl.api.switches import Switch
 from ingressctl.core import naming
-from ingressctl.core.installed import find_traits
 from ingressctl.core.model import GatewayRef, Route
 from ingressctl.core.provider import Capability, Readiness, Traits
+from ingressctl.core.provider_support.installed import find_traits
 from ingressctl.core.results.alias_probes import AliasProbe
 from ingressctl.core.results.gateway_waits import GatewayWait
 from ingressctl.core.results.outcome import Finding, PrunePolicy, ReconcileFailure

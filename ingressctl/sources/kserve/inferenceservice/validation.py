@@ -16,7 +16,7 @@ from ingressctl.api.kserve.releases import Feature, Features
 from ingressctl.api.refs import Raw
 from ingressctl.api.schemas import route_limits
 from ingressctl.api.switches import Switch
-from ingressctl.core.installed import find_traits
+from ingressctl.core.provider_support.installed import find_traits
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source import annotation_errors
 from ingressctl.sources.kserve.common import (

@@ -16,7 +16,7 @@ from ingressctl.api.kserve.inferenceservices import (
 )
 from ingressctl.api.refs import format_annotation_path
 from ingressctl.api.refusals import FieldError
-from ingressctl.core import remedies
+from ingressctl.core.controllers import remedies
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.values import Value
 

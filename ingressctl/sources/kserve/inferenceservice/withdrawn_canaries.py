@@ -16,7 +16,8 @@ from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, version_of
 from ingressctl.api.switches import Switch
 from ingressctl.api.traffic import FULL_PERCENT
-from ingressctl.core import backends, control_annotations
+from ingressctl.core import control_annotations
+from ingressctl.core.calls import backends
 from ingressctl.core.kinds import KNATIVE_REVISION, KNATIVE_SERVICE
 from ingressctl.core.results.outcome import KEEP_ALL, Outcome, Patch
 from ingressctl.core.snapshot import Reader

@@ -10,9 +10,9 @@ from collections.abc import Callable, Iterator, Sequence
 
 from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.refs import Raw, Ref, ref_of
-from ingressctl.core import presence
 from ingressctl.core.access import policy
 from ingressctl.core.kinds import HTTP_ROUTE, LLM_INFERENCE_SERVICE, SERVICE
+from ingressctl.core.missing_objects import presence
 from ingressctl.core.model import Access
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.routing import gateway_services

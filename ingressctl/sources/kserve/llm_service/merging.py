@@ -10,8 +10,8 @@ from ingressctl.api.formats.go.gotemplate import Value as TemplateValue
 from ingressctl.api.formats.mappings import get_mapping, get_text, list_items
 from ingressctl.api.kserve import configmaps, llm_services
 from ingressctl.api.refs import Raw, Ref, annotations_of, labels_of, ref_of
-from ingressctl.core import presence
 from ingressctl.core.kinds import LLM_CONFIG
+from ingressctl.core.missing_objects import presence
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.values import Value
 from ingressctl.sources.kserve.common import release_gaps

@@ -6,8 +6,8 @@ from collections.abc import Iterable, Iterator
 
 from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.refs import Raw, Ref, ref_of, uid_of
-from ingressctl.core import presence
 from ingressctl.core.kinds import GATEWAY, HTTP_ROUTE, SERVICE
+from ingressctl.core.missing_objects import presence
 from ingressctl.core.snapshot import Reader
 from ingressctl.sources.kserve.llm_service.errors import PredictionError
 from ingressctl.sources.kserve.llm_service.merging import MergedService

@@ -13,8 +13,8 @@ from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.formats.network.url_paths import is_path_prefix
 from ingressctl.api.kserve import llm_services
 from ingressctl.api.refs import Raw, Ref, labels_of, ref_of
-from ingressctl.core import presence
 from ingressctl.core.kinds import GATEWAY, SERVICE
+from ingressctl.core.missing_objects import presence
 from ingressctl.core.naming import internal_host
 from ingressctl.core.routing import gateway_services
 from ingressctl.core.snapshot import Reader

@@ -14,8 +14,9 @@ from datetime import datetime
 from ingressctl.api import model_host as api
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, format_annotation_path, owner_of, ref_of, uid_of
-from ingressctl.core import findings, presence
+from ingressctl.core import findings
 from ingressctl.core.kinds import HTTP_ROUTE, POOLS, SERVICE
+from ingressctl.core.missing_objects import presence
 from ingressctl.core.results.outcome import Finding, Outcome, ReconcileFailure
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.status import conditions

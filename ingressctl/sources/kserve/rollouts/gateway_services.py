@@ -14,8 +14,8 @@ from ingressctl.api.formats.proxy_stats import Gateway
 from ingressctl.api.formats.request_metrics import Proxy, Series
 from ingressctl.api.knative import ingresses, istio_config
 from ingressctl.api.refs import Raw, Ref, annotations_of, labels_of, ref_of
-from ingressctl.core.installed import find_traits
 from ingressctl.core.kinds import GATEWAY, ISTIO_GATEWAY, SERVICE
+from ingressctl.core.provider_support.installed import find_traits
 from ingressctl.core.routing import gateway_services, knative_gateways, knative_hosts
 from ingressctl.core.snapshot import Reader
 from ingressctl.sources.kserve.common import gateway_choice, gateways, provider_moves

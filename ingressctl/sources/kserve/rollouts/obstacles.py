@@ -8,7 +8,7 @@ from ingressctl.api.formats.mappings import get_text
 from ingressctl.api.kserve.releases import Feature
 from ingressctl.api.kserve.rollouts import PLAN_PATH
 from ingressctl.api.refs import format_annotation_path
-from ingressctl.core import remedies
+from ingressctl.core.controllers import remedies
 from ingressctl.core.results.outcome import Finding
 from ingressctl.finding_codes import codes
 from ingressctl.sources.kserve.common import release_gaps

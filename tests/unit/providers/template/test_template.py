@@ -7,8 +7,9 @@ import pytest
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw
 from ingressctl.cli import templates
-from ingressctl.core import findings, losses
+from ingressctl.core import findings
 from ingressctl.core.model import Host, HostGroup, Match, PathMatch, Route
+from ingressctl.core.provider_support import losses
 from ingressctl.core.table import Hop, NoRoute, Request
 from ingressctl.providers.template import provider as template
 from ingressctl.providers.template.definition import ProviderDefinitionError, TemplateSet

@@ -6,7 +6,7 @@ from collections.abc import Iterable, Iterator
 
 from ingressctl.api.inference_pools import Pool
 from ingressctl.api.refs import Ref, is_alias
-from ingressctl.core import presence
+from ingressctl.core.missing_objects import presence
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.checks import get_spec

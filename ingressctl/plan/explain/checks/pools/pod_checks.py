@@ -8,8 +8,8 @@ from ingressctl.api import inference_pools
 from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.inference_pools import Pool
 from ingressctl.api.refs import controller_ref, labels_of
-from ingressctl.core import presence
 from ingressctl.core.kinds import DEPLOYMENT, LLM_INFERENCE_SERVICE, POOLS, SERVICE
+from ingressctl.core.missing_objects import presence
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.routing.headless import is_headless
 from ingressctl.core.snapshot import Reader

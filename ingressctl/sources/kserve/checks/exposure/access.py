@@ -12,8 +12,9 @@ from ingressctl.api.kserve import inferencegraphs, inferenceservices
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, format_annotation_path, ref_of
 from ingressctl.api.switches import Switch
-from ingressctl.core import backends, remedies
 from ingressctl.core.access import policy
+from ingressctl.core.calls import backends
+from ingressctl.core.controllers import remedies
 from ingressctl.core.deferred import DeferredModule
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader

@@ -11,7 +11,7 @@ from ingressctl.api.kserve import configmaps
 from ingressctl.api.kserve.inferenceservices import InferenceService
 from ingressctl.api.refs import INGRESS_CLASS_ANNOTATION, Ref, ref_of
 from ingressctl.api.switches import Switch
-from ingressctl.core import installed, remedies
+from ingressctl.core.controllers import remedies
 from ingressctl.core.kinds import (
     CONFIG_MAP,
     GATEWAY,
@@ -22,6 +22,7 @@ from ingressctl.core.kinds import (
     ISTIO_GATEWAY,
 )
 from ingressctl.core.model import GatewayRef
+from ingressctl.core.provider_support import installed
 from ingressctl.core.results.outcome import Finding, Outcome
 from ingressctl.core.routing import knative_hosts
 from ingressctl.core.source.checks import get_spec

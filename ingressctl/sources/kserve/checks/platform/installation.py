@@ -9,9 +9,9 @@ from ingressctl.api.kserve.inferenceservices import InferenceService
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.core import finding_facts
-from ingressctl.core.installed import find_traits
 from ingressctl.core.kinds import CLUSTER_SERVING_RUNTIME, CONFIG_MAP, DEPLOYMENT, INGRESS_CLASS
 from ingressctl.core.provider import get_traits
+from ingressctl.core.provider_support.installed import find_traits
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.checks import get_spec

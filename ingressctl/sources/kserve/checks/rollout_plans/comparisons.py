@@ -12,8 +12,8 @@ from ingressctl.api.kserve import rollouts
 from ingressctl.api.kserve.inferenceservices import InferenceService
 from ingressctl.api.kserve.rollout_plans import Compare
 from ingressctl.api.refs import Raw, Ref, uid_of
-from ingressctl.core import presence
 from ingressctl.core.kinds import CONFIG_MAP
+from ingressctl.core.missing_objects import presence
 from ingressctl.core.results.outcome import Finding
 from ingressctl.finding_codes import codes
 from ingressctl.sources.kserve.checks.context import KServeContext

@@ -18,7 +18,7 @@ from ingressctl.api.kserve.inferenceservices import (
 from ingressctl.api.refs import Raw, Ref, uid_of
 from ingressctl.api.switches import Switch
 from ingressctl.api.traffic import FULL_PERCENT
-from ingressctl.core import remedies
+from ingressctl.core.controllers import remedies
 from ingressctl.core.kinds import KNATIVE_ROUTE, KNATIVE_SERVICE
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.status import conditions

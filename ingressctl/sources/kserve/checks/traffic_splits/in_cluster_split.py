@@ -9,7 +9,7 @@ from ingressctl.api.kserve.inferenceservices import InferenceService
 from ingressctl.api.kserve.releases import Feature
 from ingressctl.api.refs import Ref
 from ingressctl.api.switches import Switch
-from ingressctl.core import backends, callers
+from ingressctl.core.calls import backends, callers
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader
 from ingressctl.finding_codes import codes

@@ -13,7 +13,8 @@ from ingressctl.api.calls import Call
 from ingressctl.api.kserve.inferenceservices import KIND, InferenceService
 from ingressctl.api.kserve.recorded_mode import read_mode
 from ingressctl.api.refs import Ref
-from ingressctl.core import backends, naming
+from ingressctl.core import naming
+from ingressctl.core.calls import backends
 from ingressctl.core.kinds import KNATIVE_SERVICE
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.routing import mesh_proxies

@@ -12,7 +12,7 @@ from ingressctl.api.kserve.inferenceservices import (
     InferenceService,
 )
 from ingressctl.api.refs import Ref, kind_of, ref_of, uid_of
-from ingressctl.core import callers
+from ingressctl.core.calls import callers
 from ingressctl.core.deferred import DeferredModule
 from ingressctl.core.kinds import DEPLOYMENT, HTTP_ROUTE, KNATIVE_SERVICE
 from ingressctl.core.results.outcome import Finding

@@ -8,7 +8,8 @@ from typing import Any
 
 from ingressctl.api.kserve.inferenceservices import InferenceService
 from ingressctl.api.refs import Raw, Ref, labels_of
-from ingressctl.core import backends, naming
+from ingressctl.core import naming
+from ingressctl.core.calls import backends
 from ingressctl.core.kinds import HTTP_ROUTE, INGRESS, KNATIVE_SERVICE, VIRTUAL_SERVICE
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Kind

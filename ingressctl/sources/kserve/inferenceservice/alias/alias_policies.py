@@ -15,7 +15,7 @@ from ingressctl.api.access.settings import IN_CLUSTER
 from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.kserve.inferenceservices import Component, InferenceService
 from ingressctl.api.refs import Ref, annotations_of, labels_of
-from ingressctl.core import gaps, naming
+from ingressctl.core import naming
 from ingressctl.core.kinds import (
     AUTHORIZATION_POLICY,
     DEPLOYMENT,
@@ -24,6 +24,7 @@ from ingressctl.core.kinds import (
     PEER_AUTHENTICATION,
     SERVICE,
 )
+from ingressctl.core.missing_objects import gaps
 from ingressctl.core.routing import mesh_proxies, network_policies
 from ingressctl.core.routing.network_policies import Pods, Port, Verdict
 from ingressctl.core.routing.service_protocols import list_ports

@@ -12,9 +12,9 @@ from ingressctl.api.kserve.inferenceservices import InferenceService
 from ingressctl.api.refs import Raw, Ref, kind_of
 from ingressctl.core import waits
 from ingressctl.core.drift import managed_fields
-from ingressctl.core.extensions import get_format
 from ingressctl.core.kinds import DEPLOYMENT
 from ingressctl.core.model import GatewayRef, HostGroup, Route
+from ingressctl.core.provider_support.extensions import get_format
 from ingressctl.core.results.alias_probes import RETURNED
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.status import workload_progress

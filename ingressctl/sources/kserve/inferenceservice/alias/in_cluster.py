@@ -25,11 +25,12 @@ from ingressctl.api.kserve.inferenceservices import (
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Kind, Ref
 from ingressctl.api.switches import Switch
-from ingressctl.core import callers, control_annotations, naming
-from ingressctl.core.installed import find_traits
+from ingressctl.core import control_annotations, naming
+from ingressctl.core.calls import callers
 from ingressctl.core.kinds import DEPLOYMENT, SERVICE
 from ingressctl.core.model import Host
 from ingressctl.core.provider import Provider
+from ingressctl.core.provider_support.installed import find_traits
 from ingressctl.core.results.alias_probes import RETURNED, AliasProbeResult
 from ingressctl.core.routing import mesh_proxies
 from ingressctl.core.snapshot import Reader

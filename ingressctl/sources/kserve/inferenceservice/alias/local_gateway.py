@@ -16,10 +16,11 @@ from ingressctl.api.kinds import ENVOY_GATEWAY_GROUP
 from ingressctl.api.kserve import configmaps
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, kind_of, ref_of
-from ingressctl.core import namespace_selectors, naming, presence
-from ingressctl.core.installed import find_traits, suggest_providers
+from ingressctl.core import naming
 from ingressctl.core.kinds import CONFIG_MAP, GATEWAY, ISTIO_GATEWAY, SERVICE
+from ingressctl.core.missing_objects import namespace_selectors, presence
 from ingressctl.core.provider import get_traits
+from ingressctl.core.provider_support.installed import find_traits, suggest_providers
 from ingressctl.core.route_format import parse_service
 from ingressctl.core.routing import (
     envoy_proxies,

@@ -22,7 +22,7 @@ from ingressctl.api.kserve.releases import Feature
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, annotations_of, ref_of
 from ingressctl.api.switches import Switch
-from ingressctl.core import presence
+from ingressctl.core.missing_objects import presence
 from ingressctl.core.snapshot import Kind, Reader
 from ingressctl.core.values import Value
 from ingressctl.sources.kserve.common import default_runtimes

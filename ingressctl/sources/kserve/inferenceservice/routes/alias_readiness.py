@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Ref
-from ingressctl.core import callers, naming
+from ingressctl.core import naming
+from ingressctl.core.calls import callers
 from ingressctl.core.kinds import SERVICE
 from ingressctl.core.model import Route
 from ingressctl.core.provider import Readiness

@@ -9,7 +9,6 @@ from ingressctl.api.kserve.inferenceservices import CLUSTER_LOCAL, KNATIVE_VISIB
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Ref, ref_of
 from ingressctl.core import naming
-from ingressctl.core.installed import find_traits
 from ingressctl.core.model import (
     ANY,
     MESH,
@@ -23,6 +22,7 @@ from ingressctl.core.model import (
     Rule,
 )
 from ingressctl.core.provider import Readiness
+from ingressctl.core.provider_support.installed import find_traits
 from ingressctl.core.results.alias_probes import (
     PENDING,
     PROBE_HEADER,

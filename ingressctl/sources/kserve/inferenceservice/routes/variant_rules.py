@@ -10,9 +10,9 @@ import re
 from collections.abc import Iterator, Mapping
 
 from ingressctl.api.records import replace
-from ingressctl.core import installed
 from ingressctl.core.model import VARIANT_HEADER, HeaderMatch, Rule, WeightedBackend
 from ingressctl.core.provider import Capability
+from ingressctl.core.provider_support import installed
 from ingressctl.core.results.outcome import Finding
 from ingressctl.finding_codes import codes
 from ingressctl.sources.kserve.inferenceservice.reconcile_state import RoutingContext

@@ -8,7 +8,8 @@ from ingressctl.api.kserve.inferenceservices import STABLE_TAG, TAG_ANNOTATION, 
 from ingressctl.api.refs import format_annotation_path
 from ingressctl.api.refusals import FieldError
 from ingressctl.api.switches import Switch
-from ingressctl.core import control_annotations, findings, remedies
+from ingressctl.core import control_annotations, findings
+from ingressctl.core.controllers import remedies
 from ingressctl.core.passes import ownership
 from ingressctl.core.snapshot import Reader
 from ingressctl.sources.kserve.inferenceservice import variant_options

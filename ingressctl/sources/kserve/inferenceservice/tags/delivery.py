@@ -14,8 +14,8 @@ from ingressctl.api.formats.mappings import get_text, list_items
 from ingressctl.api.kserve.inferenceservices import InferenceService, is_tag_routing_requested
 from ingressctl.api.refs import Raw
 from ingressctl.api.switches import Switch
-from ingressctl.core import backends, callers
-from ingressctl.core.backends import Identity
+from ingressctl.core.calls import backends, callers
+from ingressctl.core.calls.backends import Identity
 from ingressctl.core.snapshot import Reader
 from ingressctl.sources.kserve.inferenceservice.alias import in_cluster
 from ingressctl.sources.kserve.inferenceservice.tags import names, sole_version, transformers

@@ -15,10 +15,10 @@ from ingressctl.api.formats.network import urls
 from ingressctl.api.kserve.inferenceservices import LATEST_TAG, InferenceService
 from ingressctl.api.kserve.recorded_mode import read_mode
 from ingressctl.api.refs import Raw, Ref
-from ingressctl.core import backends, callers
-from ingressctl.core.backends import Identity
-from ingressctl.core.installed import find_traits, suggest_providers
+from ingressctl.core.calls import backends, callers
+from ingressctl.core.calls.backends import Identity
 from ingressctl.core.model import HeaderMatch, Rule
+from ingressctl.core.provider_support.installed import find_traits, suggest_providers
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source import cluster_local
 from ingressctl.core.status.route_status import TAGGED_STEPS_ANNOTATION

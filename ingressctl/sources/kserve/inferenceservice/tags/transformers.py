@@ -18,7 +18,7 @@ from ingressctl.api.kserve.derived_names import APP_PREFIX
 from ingressctl.api.kserve.inferenceservices import InferenceService
 from ingressctl.api.observed_generation import is_outdated
 from ingressctl.api.refs import Raw, Ref, is_terminating
-from ingressctl.core import callers
+from ingressctl.core.calls import callers
 from ingressctl.core.kinds import DEPLOYMENT, KNATIVE_REVISION, KNATIVE_SERVICE, POD
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.status import workload_progress

@@ -12,7 +12,8 @@ from datetime import datetime
 from ingressctl.api.formats.mappings import list_items
 from ingressctl.api.kserve.inferenceservices import Canary
 from ingressctl.api.switches import Switch
-from ingressctl.core import backends, waits
+from ingressctl.core import waits
+from ingressctl.core.calls import backends
 from ingressctl.core.drift import managed_fields, workloads
 from ingressctl.core.kinds import DEPLOYMENT
 from ingressctl.core.status import stored_routes, workload_progress

@@ -16,12 +16,13 @@ from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, annotations_of, labels_of
 from ingressctl.api.switches import Switch
 from ingressctl.api.traffic import FULL_PERCENT
-from ingressctl.core import callers, control_annotations
+from ingressctl.core import control_annotations
 from ingressctl.core.access import policy
-from ingressctl.core.installed import suggest_providers
+from ingressctl.core.calls import callers
 from ingressctl.core.kinds import DEPLOYMENT
 from ingressctl.core.model import MESH, Host, HostGroup, Route
 from ingressctl.core.provider import get_traits
+from ingressctl.core.provider_support.installed import suggest_providers
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.routing import mesh_proxies
 from ingressctl.core.snapshot import Reader

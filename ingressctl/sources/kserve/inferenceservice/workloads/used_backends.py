@@ -24,7 +24,8 @@ from ingressctl.api.kserve.inferenceservices import OPTIONAL_COMPONENTS
 from ingressctl.api.observed_generation import get_generation, is_outdated
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, annotations_of, kind_of, labels_of, owner_of, ref_of
-from ingressctl.core import backends, callers, waits
+from ingressctl.core import waits
+from ingressctl.core.calls import backends, callers
 from ingressctl.core.drift import managed_fields
 from ingressctl.core.kinds import CONFIG_MAP, DEPLOYMENT, INFERENCE_GRAPH, KNATIVE_SERVICE, POD
 from ingressctl.core.results.outcome import Child

@@ -7,7 +7,7 @@ import pytest
 
 from ingressctl.api.kserve.configmaps import KSERVE_DEFAULTS
 from ingressctl.api.refs import Ref, ref_of
-from ingressctl.core.namespace_selectors import NAME_LABEL
+from ingressctl.core.missing_objects.namespace_selectors import NAME_LABEL
 from ingressctl.plan.preview import redaction
 from ingressctl.sources.kserve.inferenceservice.alias.in_cluster import ANNOTATION
 from tests.unit.plan.simulate.simulation import MODEL, canaries

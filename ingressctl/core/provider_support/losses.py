@@ -5,8 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Sequence
 from itertools import filterfalse
 
-from ingressctl.core import finding_facts, findings, installed
+from ingressctl.core import finding_facts, findings
 from ingressctl.core.finding_facts import LossEffect
+from ingressctl.core.provider_support import installed
 from ingressctl.core.results.outcome import Finding
 
 

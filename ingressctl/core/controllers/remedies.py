@@ -10,7 +10,7 @@ from collections.abc import Callable
 
 from ingressctl.api.kserve.releases import Feature
 from ingressctl.api.records import Record, replace
-from ingressctl.core.controller import Controller
+from ingressctl.core.controllers.controller import Controller
 
 
 class Remedy(Record):

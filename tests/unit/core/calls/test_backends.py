@@ -3,7 +3,7 @@ import pytest
 from ingressctl.api.kinds import SERVICE
 from ingressctl.api.kserve.inferenceservices import InferenceService
 from ingressctl.api.refs import Ref
-from ingressctl.core import backends, callers
+from ingressctl.core.calls import backends, callers
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Reader, Snapshot
 

@@ -10,8 +10,7 @@ from ingressctl.api.kserve.derived_names import ALIAS_SUFFIX
 from ingressctl.api.kserve.inferenceservices import InferenceService
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, controller_ref, ref_of
-from ingressctl.core import backends
-from ingressctl.core.extensions import get_format
+from ingressctl.core.calls import backends
 from ingressctl.core.kinds import (
     DOMAIN_MAPPING,
     GRPC_ROUTE,
@@ -22,6 +21,7 @@ from ingressctl.core.kinds import (
     SERVICE,
     VIRTUAL_SERVICE,
 )
+from ingressctl.core.provider_support.extensions import get_format
 from ingressctl.core.snapshot import Reader
 
 _ROUTE_KINDS = (HTTP_ROUTE, GRPC_ROUTE, VIRTUAL_SERVICE, HTTP_PROXY, INGRESS)

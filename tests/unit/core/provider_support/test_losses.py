@@ -1,7 +1,8 @@
 """Losses are classified and merged by their facts, whatever their messages say."""
 
 from ingressctl.api.refs import Ref
-from ingressctl.core import finding_facts, findings, losses
+from ingressctl.core import finding_facts, findings
+from ingressctl.core.provider_support import losses
 from ingressctl.core.results.outcome import Finding
 from ingressctl.finding_codes import codes
 

@@ -1,0 +1,1 @@
+"""Whose Service, host or tag an address is, and who calls it."""

@@ -1,0 +1,1 @@
+"""Helpers with which a route table matches a request: normalization, rule lookup and CORS."""

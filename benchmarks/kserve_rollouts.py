@@ -24,7 +24,8 @@ from e2e.bed.bed import Bed
 from e2e.controllers import Controller
 from e2e.scale import cluster, processes
 from ingressctl.api.knative import ingresses, keys
-from ingressctl.api.kserve import rollout_pins, rollouts, route_pins
+from ingressctl.api.kserve import rollouts
+from ingressctl.api.kserve.pins import rollout_pins, route_pins
 from ingressctl.api.refs import Raw, ref_of
 from ingressctl.cluster.client.rest import MERGE_PATCH, RestClient
 

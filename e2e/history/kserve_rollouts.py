@@ -17,7 +17,8 @@ from e2e.load.loop import BackgroundLoop
 from e2e.load.traffic import ANY_HOST, BODY, PATH, Traffic
 from e2e.mesh import scenarios
 from e2e.terminal import Terminal
-from ingressctl.api.kserve import rollout_pins, rollouts
+from ingressctl.api.kserve import rollouts
+from ingressctl.api.kserve.pins import rollout_pins
 from ingressctl.api.refs import is_terminating
 from ingressctl.core.status import conditions
 

@@ -21,7 +21,8 @@ from e2e.knative import client
 from e2e.knative.client import NAMESPACE
 from ingressctl.api.formats.mappings import get_mapping, get_text
 from ingressctl.api.knative import keys
-from ingressctl.api.kserve import rollout_holds, rollout_pins, rollouts, route_labels
+from ingressctl.api.kserve import rollout_holds, rollouts, route_labels
+from ingressctl.api.kserve.pins import rollout_pins
 from ingressctl.sources.kserve.inferenceservice.workloads import knative_traffic
 
 PLAN = "steps: [{weight: 50, pause: 1h}, {weight: 100}]"

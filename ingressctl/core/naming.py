@@ -9,7 +9,7 @@ from urllib.parse import quote
 
 from ingressctl.api import dns
 from ingressctl.api.formats.go import gotemplate
-from ingressctl.api.kserve.template_fields import DOMAIN_MAPS, DOMAIN_STRINGS, PATH_STRINGS
+from ingressctl.api.kserve.config.template_fields import DOMAIN_MAPS, DOMAIN_STRINGS, PATH_STRINGS
 
 
 class InvalidNameError(ValueError):

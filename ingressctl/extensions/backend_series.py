@@ -6,7 +6,7 @@ from collections.abc import Sequence
 
 from ingressctl.api.formats import request_metrics
 from ingressctl.api.knative import ingresses, keys
-from ingressctl.api.kserve.configmaps import ConfigError
+from ingressctl.api.kserve.config.configmaps import ConfigError
 from ingressctl.api.refs import Raw, Ref, owner_of, ref_of
 from ingressctl.core.backend_metrics import USE_QUERY, Measurement
 from ingressctl.core.kinds import SERVICE

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from ingressctl.api.kserve import configmaps
+from ingressctl.api.kserve.config import configmaps
 from ingressctl.api.refs import Raw, Ref
 from ingressctl.core.model import Access
 from ingressctl.core.passes import tenancy

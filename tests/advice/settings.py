@@ -6,7 +6,7 @@ from typing import NamedTuple
 
 import yaml
 
-from ingressctl.api.kserve.configmaps import IngressConfig
+from ingressctl.api.kserve.config.configmaps import IngressConfig
 
 _FIELD = "|".join(IngressConfig.model_fields)
 _INGRESS = "inferenceservice-config.ingress"

@@ -12,7 +12,7 @@ import json
 from collections.abc import Iterable, Iterator
 from dataclasses import replace
 
-from ingressctl.api.kserve import configmaps
+from ingressctl.api.kserve.config import configmaps
 from ingressctl.api.refs import Raw, Ref, controller_of, is_alias, ref_of
 from ingressctl.core.kinds import COLLECTOR, CONFIG_MAP, KNATIVE_SERVICE, SERVICE
 from ingressctl.core.settings import Settings

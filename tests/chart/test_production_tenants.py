@@ -6,7 +6,7 @@ from pathlib import Path
 
 import yaml
 
-from ingressctl.api.kserve import configmaps
+from ingressctl.api.kserve.config import configmaps
 
 VALUES = Path(__file__).parents[2] / "templates/chart/values/production.yaml"
 NAMESPACES = [

@@ -5,7 +5,7 @@ import shutil
 import pytest
 
 from ingressctl.api.formats.merge_patch import apply_merge_patch
-from ingressctl.api.kserve import route_pins
+from ingressctl.api.kserve.pins import route_pins
 from tests.simulator.admitted_edits import build_model, build_service
 from tests.simulator.gitops.webhooks import list_called, render
 

@@ -6,7 +6,7 @@ import re
 import pytest
 import yaml
 
-from ingressctl.api.kserve.configmaps import KSERVE_DEFAULTS
+from ingressctl.api.kserve.config.configmaps import KSERVE_DEFAULTS
 from tests import builders, tiers
 from tests.cli.cli_runner import run
 from tests.cli.traffic_reports import DOMAIN, PRIVATE, service, virtual_service

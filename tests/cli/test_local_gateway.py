@@ -5,7 +5,7 @@ import json
 import pytest
 import yaml
 
-from ingressctl.api.kserve.configmaps import KSERVE_DEFAULTS
+from ingressctl.api.kserve.config.configmaps import KSERVE_DEFAULTS
 from tests.cli.cli_runner import run
 from tests.cli.repository.files import obj
 

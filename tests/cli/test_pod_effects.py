@@ -5,7 +5,7 @@ import json
 import pytest
 
 from ingressctl.api.formats.merge_patch import apply_merge_patch
-from ingressctl.api.kserve.configmaps import KSERVE_DEFAULTS
+from ingressctl.api.kserve.config.configmaps import KSERVE_DEFAULTS
 from ingressctl.api.kserve.inferenceservices import MODE_ANNOTATION, STOP_ANNOTATION
 from ingressctl.api.kserve.rollouts import PLAN_ANNOTATION
 from tests.cli.cli_runner import run

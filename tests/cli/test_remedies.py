@@ -11,7 +11,8 @@ import yaml
 
 import ingressctl
 from ingressctl.api.annotations import keys, registry
-from ingressctl.api.kserve import configmaps, known_settings, releases
+from ingressctl.api.kserve import releases
+from ingressctl.api.kserve.config import configmaps, known_settings
 from ingressctl.core import findings
 from ingressctl.core.controllers import controller, remedies
 from ingressctl.core.results.outcome import Finding

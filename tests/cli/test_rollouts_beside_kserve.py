@@ -10,7 +10,8 @@ import pytest
 import yaml
 
 from ingressctl.api.formats.merge_patch import apply_merge_patch
-from ingressctl.api.kserve import rollout_holds, rollouts, route_pins
+from ingressctl.api.kserve import rollout_holds, rollouts
+from ingressctl.api.kserve.pins import route_pins
 from ingressctl.api.records import replace
 from ingressctl.api.refs import ref_of
 from ingressctl.cli.inputs import cluster_watch

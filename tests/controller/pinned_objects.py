@@ -3,7 +3,8 @@
 import asyncio
 import json
 
-from ingressctl.api.kserve import rollout_holds, rollout_pins, rollouts, route_labels, route_pins
+from ingressctl.api.kserve import rollout_holds, rollouts, route_labels
+from ingressctl.api.kserve.pins import rollout_pins, route_pins
 from ingressctl.api.kserve.rollouts import Observed, Pin, Progress
 from ingressctl.sources.kserve.inferenceservice.workloads import knative_traffic
 from tests.apiserver import builders

@@ -2,7 +2,7 @@
 
 import pytest
 
-from ingressctl.api.kserve import route_pins
+from ingressctl.api.kserve.pins import route_pins
 from ingressctl.api.refs import owner_of
 from ingressctl.cluster.rollouts import release_hook
 from tests.apiserver import builders

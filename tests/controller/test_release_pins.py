@@ -6,7 +6,8 @@ from datetime import UTC, datetime
 import pytest
 
 from ingressctl.api.knative import keys, revision_overrides
-from ingressctl.api.kserve import rollout_holds, rollout_pins, rollouts, route_labels, route_pins
+from ingressctl.api.kserve import rollout_holds, rollouts, route_labels
+from ingressctl.api.kserve.pins import rollout_pins, route_pins
 from ingressctl.api.kserve.rollout_sizes import Size
 from ingressctl.api.kserve.rollouts import Progress
 from ingressctl.api.records import replace

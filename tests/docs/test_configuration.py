@@ -4,7 +4,7 @@ import re
 
 import pytest
 
-from ingressctl.api.kserve import configmaps, pod_config
+from ingressctl.api.kserve.config import configmaps, pod_config
 from tools.docs import generator
 
 PAGE = generator.ROOT / "docs" / "reference" / "configuration.md"

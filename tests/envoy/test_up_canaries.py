@@ -10,7 +10,7 @@ import pytest
 import yaml
 
 from ingressctl.api.knative.ingresses import CLASS_ANNOTATION, expand_class
-from ingressctl.api.kserve.configmaps import KSERVE_DEFAULTS
+from ingressctl.api.kserve.config.configmaps import KSERVE_DEFAULTS
 from ingressctl.core.settings import Settings
 from ingressctl.proxy.local.request_log import RequestLog
 from tests import tiers

@@ -3,7 +3,8 @@
 import json
 from datetime import UTC, datetime
 
-from ingressctl.api.kserve import configmaps, kserve_controller
+from ingressctl.api.kserve import kserve_controller
+from ingressctl.api.kserve.config import configmaps
 from ingressctl.api.records import replace
 from ingressctl.api.refs import ref_of
 from ingressctl.core.settings import Settings

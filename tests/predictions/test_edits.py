@@ -7,7 +7,7 @@ from itertools import pairwise
 import pytest
 import yaml
 
-from ingressctl.api.kserve.configmaps import KSERVE_DEFAULTS
+from ingressctl.api.kserve.config.configmaps import KSERVE_DEFAULTS
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Ref, ref_of
 from ingressctl.core.kinds import VIRTUAL_SERVICE

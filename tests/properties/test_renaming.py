@@ -13,7 +13,7 @@ from dataclasses import dataclass
 import pytest
 import yaml
 
-from ingressctl.api.kserve.configmaps import KSERVE_DEFAULTS
+from ingressctl.api.kserve.config.configmaps import KSERVE_DEFAULTS
 from tests import builders
 from tests.cli.cli_runner import run
 

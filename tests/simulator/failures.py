@@ -12,7 +12,8 @@ from contextlib import contextmanager
 from itertools import product
 from random import Random
 
-from ingressctl.api.kserve import rollout_pins, rollouts
+from ingressctl.api.kserve import rollouts
+from ingressctl.api.kserve.pins import rollout_pins
 from ingressctl.api.kserve.rollout_waits import STABLE_DOWN
 from tests.simulator import installations
 from tests.simulator.cluster import Cluster

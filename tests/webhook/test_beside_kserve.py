@@ -4,7 +4,7 @@ import msgspec
 import pytest_asyncio
 
 from ingressctl.api.formats.merge_patch import apply_merge_patch
-from ingressctl.api.kserve import route_pins
+from ingressctl.api.kserve.pins import route_pins
 from ingressctl.api.kserve.route_labels import SERVICE_LABEL
 from ingressctl.core.settings import Settings
 from ingressctl.reconcile.guard.baseline import Baseline, RoutingInputs

@@ -5,13 +5,8 @@ import json
 import pytest
 
 from ingressctl.api.formats import selectors
-from ingressctl.api.kserve import (
-    inferenceservices,
-    rollout_holds,
-    rollout_pins,
-    rollouts,
-    route_pins,
-)
+from ingressctl.api.kserve import inferenceservices, rollout_holds, rollouts
+from ingressctl.api.kserve.pins import rollout_pins, route_pins
 from ingressctl.api.kserve.rollouts import Observed, Pin
 from ingressctl.api.records import replace
 from ingressctl.core.settings import Settings

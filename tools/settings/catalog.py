@@ -19,7 +19,7 @@ from pydantic import BaseModel
 
 from ingressctl.api.annotations import registry, upstream_keys
 from ingressctl.api.knative import config_mistakes
-from ingressctl.api.kserve import config_checks, configmaps, pod_config
+from ingressctl.api.kserve.config import config_checks, configmaps, pod_config
 from ingressctl.core.source import visibility_mistakes
 
 MODES = ("Standard", "Knative")

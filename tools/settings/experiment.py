@@ -15,7 +15,7 @@ from functools import lru_cache
 from typing import Any
 
 from ingressctl.api.formats.merge_patch import apply_merge_patch
-from ingressctl.api.kserve.configmaps import KSERVE_DEFAULTS, NAME
+from ingressctl.api.kserve.config.configmaps import KSERVE_DEFAULTS, NAME
 from ingressctl.api.refs import Raw, kind_of, ref_of
 from ingressctl.core.kinds import DEPLOYMENT
 from ingressctl.core.settings import Settings

@@ -20,7 +20,7 @@ from e2e.bed import bed as beds
 from e2e.bed import helm
 from e2e.bed.bed import Bed
 from e2e.bed.kubectl import KubectlError
-from ingressctl.api.kserve import config_checks, configmaps
+from ingressctl.api.kserve.config import config_checks, configmaps
 from ingressctl.core.source.permissions import WRITES
 from ingressctl.plan.installation import controllers
 from tests.cli import cli_runner

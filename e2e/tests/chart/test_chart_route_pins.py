@@ -9,7 +9,7 @@ from e2e.addons import manifests
 from e2e.bed import bed as beds
 from e2e.bed import poll
 from e2e.bed.kubectl import KubectlError
-from ingressctl.api.kserve import route_pins
+from ingressctl.api.kserve.pins import route_pins
 from ingressctl.cluster.rollouts import release_requests
 from ingressctl.core.drift import managed_fields
 from ingressctl.reconcile.resources import rbac

@@ -11,7 +11,7 @@ from e2e.addons import chart, istio, manifests
 from e2e.bed import bed as beds
 from e2e.bed import helm, poll
 from e2e.terminal import Terminal
-from ingressctl.api.kserve import configmaps
+from ingressctl.api.kserve.config import configmaps
 
 PARTS = (beds.CRDS, beds.CONTROLLERS)
 MODEL = """

@@ -18,7 +18,7 @@ from e2e.knative import client, network_layers
 from e2e.knative.client import NAMESPACE
 from e2e.knative.planned_service import ROUTE, serve_canary, start_canary
 from e2e.terminal import Terminal
-from ingressctl.api.kserve import route_pins
+from ingressctl.api.kserve.pins import route_pins
 from tests.apiserver import builders
 
 PARTS = (beds.CRDS, beds.CONTROLLERS)

@@ -20,7 +20,7 @@ from pydantic_core import from_json
 from ingressctl.api import dns
 from ingressctl.api.formats.messages import pydantic_errors
 from ingressctl.api.formats.network import key_servers
-from ingressctl.api.kserve.closed_model import ClosedModel
+from ingressctl.api.kserve.config.closed_model import ClosedModel
 
 _PREFIX = "ingressctl.dev/"
 API_KEYS = f"{_PREFIX}api-keys"

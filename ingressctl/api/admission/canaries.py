@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ingressctl.api.admission import containers, implementations, names
-from ingressctl.api.kserve.configmaps import LEGACY_MODES
+from ingressctl.api.kserve.config.configmaps import LEGACY_MODES
 from ingressctl.api.kserve.inferenceservices import MODE_ANNOTATION
 from ingressctl.api.kserve.models.inferenceservices import Canary, InferenceService, Predictor
 from ingressctl.api.refusals import Differs, FieldError

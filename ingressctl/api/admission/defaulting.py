@@ -13,7 +13,7 @@ from typing import Any
 from ingressctl.api.admission import modes, resources
 from ingressctl.api.admission.implementations import KSERVE_CONTAINER
 from ingressctl.api.formats.mappings import get_mapping
-from ingressctl.api.kserve import configmaps
+from ingressctl.api.kserve.config import configmaps
 from ingressctl.api.kserve.inferenceservices import (
     COMPONENTS,
     FRAMEWORKS,

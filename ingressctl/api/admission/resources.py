@@ -12,7 +12,7 @@ from typing import Any
 
 from ingressctl.api.formats.mappings import omit_empty
 from ingressctl.api.formats.quantities import parse_quantity
-from ingressctl.api.kserve import configmaps
+from ingressctl.api.kserve.config import configmaps
 from ingressctl.api.records import Record
 
 

@@ -6,7 +6,7 @@ import json
 from collections.abc import Iterator
 
 from ingressctl.api.admission import implementations, modes
-from ingressctl.api.kserve import configmaps
+from ingressctl.api.kserve.config import configmaps
 from ingressctl.api.kserve.inferenceservices import MODE_ANNOTATION
 from ingressctl.api.kserve.models.inferenceservices import InferenceService
 from ingressctl.api.kserve.releases import NO_FEATURES, Feature, Features

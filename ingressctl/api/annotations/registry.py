@@ -15,7 +15,8 @@ from ingressctl.api.access import settings as access
 from ingressctl.api.annotations import keys
 from ingressctl.api.formats import annotation_values as values
 from ingressctl.api.knative import ingresses
-from ingressctl.api.kserve import cors, inferencegraphs, inferenceservices, rollout_plans, rollouts
+from ingressctl.api.kserve import inferencegraphs, inferenceservices, rollout_plans, rollouts
+from ingressctl.api.kserve.config import cors
 from ingressctl.api.records import Record
 from ingressctl.api.refs import Kind
 from ingressctl.api.switches import Switch

@@ -9,7 +9,7 @@ from typing import Any
 
 from ingressctl.api.formats.go import go_values
 from ingressctl.api.formats.go.go_values import format_duration
-from ingressctl.api.kserve.configmaps import ConfigError
+from ingressctl.api.kserve.config.configmaps import ConfigError
 from ingressctl.api.records import Record
 
 NAME = "config-autoscaler"

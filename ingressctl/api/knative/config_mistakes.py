@@ -19,7 +19,7 @@ from ingressctl.api.knative import (
 )
 from ingressctl.api.knative.admission import warnings
 from ingressctl.api.knative.admission.fields import Node
-from ingressctl.api.kserve.configmaps import EXAMPLE_KEY
+from ingressctl.api.kserve.config.configmaps import EXAMPLE_KEY
 from ingressctl.api.refusals import FieldError
 
 CONFIG_MAPS = tuple(

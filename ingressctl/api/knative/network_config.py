@@ -15,7 +15,7 @@ import yaml
 from ingressctl.api.formats.go import gotemplate
 from ingressctl.api.knative import serving_config
 from ingressctl.api.knative.serving_config import ConfigKeyError, parse_boolean
-from ingressctl.api.kserve.configmaps import EXAMPLE_KEY, ConfigError
+from ingressctl.api.kserve.config.configmaps import EXAMPLE_KEY, ConfigError
 from ingressctl.api.records import Record
 
 CERTIFICATE_CLASS = "cert-manager.certificate.networking.knative.dev"

@@ -6,7 +6,7 @@ from collections.abc import Mapping
 
 from ingressctl.api.formats import quantities
 from ingressctl.api.formats.go import go_values, gotemplate
-from ingressctl.api.kserve.configmaps import ConfigError
+from ingressctl.api.kserve.config.configmaps import ConfigError
 from ingressctl.api.records import Record
 
 TIMEOUT, MAX_TIMEOUT = "revision-timeout-seconds", "max-revision-timeout-seconds"

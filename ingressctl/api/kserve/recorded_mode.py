@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from ingressctl.api.formats.mappings import get_text
-from ingressctl.api.kserve.configmaps import LEGACY_MODES
+from ingressctl.api.kserve.config.configmaps import LEGACY_MODES
 
 
 def read_mode(status: object) -> str:

@@ -6,7 +6,8 @@ from collections.abc import Iterator
 
 import typer
 
-from ingressctl.api.kserve import rollout_pins, rollouts
+from ingressctl.api.kserve import rollouts
+from ingressctl.api.kserve.pins import rollout_pins
 from ingressctl.api.kserve.rollouts import PLAN_ANNOTATION, Progress
 from ingressctl.api.refs import Raw, annotations_of
 from ingressctl.cli import exit_status, options

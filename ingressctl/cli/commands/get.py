@@ -11,7 +11,8 @@ from typing import Annotated, Any
 import typer
 
 from ingressctl.api.formats.selectors import Selector
-from ingressctl.api.kserve import configmaps, inferenceservices
+from ingressctl.api.kserve import inferenceservices
+from ingressctl.api.kserve.config import configmaps
 from ingressctl.api.refs import Raw, Ref, kind_of, labels_of, owner_of, ref_of
 from ingressctl.cli import (
     command_state,

@@ -12,7 +12,7 @@ from typing import Annotated
 import typer
 
 from ingressctl.api import dns
-from ingressctl.api.kserve import configmaps
+from ingressctl.api.kserve.config import configmaps
 from ingressctl.api.records import replace
 from ingressctl.cli import diagnostics, options, up_options
 from ingressctl.cli.exit_status import CommandError, Problem

@@ -5,7 +5,7 @@ from __future__ import annotations
 from contextlib import suppress
 
 from ingressctl.api.formats.messages.spelling import format_list
-from ingressctl.api.kserve.configmaps import ConfigError
+from ingressctl.api.kserve.config.configmaps import ConfigError
 from ingressctl.cli.inputs.controller_setup import Layer
 from ingressctl.cli.output.console import Printer
 from ingressctl.core.drift import managed_fields

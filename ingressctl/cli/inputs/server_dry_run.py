@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 from ingressctl.api.formats.mappings import omit_empty, omit_keys
 from ingressctl.api.formats.merge_patch import build_merge_patch
 from ingressctl.api.formats.messages import masking
-from ingressctl.api.kserve import known_settings
+from ingressctl.api.kserve.config import known_settings
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, annotations_of, labels_of
 from ingressctl.cli import options

@@ -15,7 +15,7 @@ from collections.abc import Callable, Sequence
 from datetime import datetime, timedelta
 
 from ingressctl.api.formats.network import certificates
-from ingressctl.api.kserve import configmaps
+from ingressctl.api.kserve.config import configmaps
 from ingressctl.api.refs import Raw, annotations_of, labels_of, version_of
 from ingressctl.cluster.background_task import BackgroundTask
 from ingressctl.cluster.client.api_errors import ApiStatusError

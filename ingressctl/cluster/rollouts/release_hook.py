@@ -13,16 +13,9 @@ from functools import partial
 
 from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.formats.selectors import Selector
-from ingressctl.api.kserve import (
-    inferenceservices,
-    pin_handover,
-    rollout_holds,
-    rollout_pins,
-    rollouts,
-    route_labels,
-    route_pins,
-)
-from ingressctl.api.kserve.pin_handover import Pinned
+from ingressctl.api.kserve import inferenceservices, rollout_holds, rollouts, route_labels
+from ingressctl.api.kserve.pins import pin_handover, rollout_pins, route_pins
+from ingressctl.api.kserve.pins.pin_handover import Pinned
 from ingressctl.api.kserve.rollout_holds import PERCENT_FIELD
 from ingressctl.api.records import Record, replace
 from ingressctl.api.refs import Raw, Ref, is_terminating, labels_of, ref_of

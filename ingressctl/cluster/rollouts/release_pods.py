@@ -12,7 +12,8 @@ from ingressctl.api.formats.selectors import Selector
 from ingressctl.api.knative import keys, revision_overrides
 from ingressctl.api.knative.names import build_deployment_name
 from ingressctl.api.knative.revision_overrides import CLASS, PARKED
-from ingressctl.api.kserve import inferenceservices, rollouts, route_labels, route_pins
+from ingressctl.api.kserve import inferenceservices, rollouts, route_labels
+from ingressctl.api.kserve.pins import route_pins
 from ingressctl.api.refs import Raw, Ref, labels_of, ref_of
 from ingressctl.cluster.client import api_errors
 from ingressctl.cluster.client.api_errors import ApiStatusError

@@ -6,14 +6,8 @@ from collections.abc import Collection, Mapping, Sequence
 
 from ingressctl import __version__
 from ingressctl.api.formats.messages import field_paths
-from ingressctl.api.kserve import (
-    inferenceservices,
-    rollout_holds,
-    rollout_pins,
-    rollouts,
-    route_labels,
-    route_pins,
-)
+from ingressctl.api.kserve import inferenceservices, rollout_holds, rollouts, route_labels
+from ingressctl.api.kserve.pins import rollout_pins, route_pins
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, is_terminating, kind_of, labels_of, ref_of
 from ingressctl.cluster.cache.cluster_cache import ClusterCache

@@ -6,7 +6,7 @@ from collections.abc import Callable, Iterator
 
 from ingressctl.api.access import credentials, settings
 from ingressctl.api.formats.network import key_servers
-from ingressctl.api.kserve import configmaps
+from ingressctl.api.kserve.config import configmaps
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw
 from ingressctl.core.access import policy

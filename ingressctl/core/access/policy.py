@@ -8,7 +8,7 @@ from ingressctl.api.access import settings
 from ingressctl.api.admission import FieldError
 from ingressctl.api.annotations import mistakes
 from ingressctl.api.formats.mappings import get_mapping
-from ingressctl.api.kserve import cors
+from ingressctl.api.kserve.config import cors
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, format_annotation_path, ref_of
 from ingressctl.core.kinds import SECRET

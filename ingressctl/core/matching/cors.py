@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 
-from ingressctl.api.kserve.cors import CorsConfig
+from ingressctl.api.kserve.config.cors import CorsConfig
 from ingressctl.core.model import Cors, HeaderMatch
 
 ANY_ORIGIN = "*"

@@ -7,8 +7,8 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
-from ingressctl.api.kserve import configmaps
-from ingressctl.api.kserve.tenants import TenantPolicy
+from ingressctl.api.kserve.config import configmaps
+from ingressctl.api.kserve.config.tenants import TenantPolicy
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Ref
 from ingressctl.core.model import Host, Route

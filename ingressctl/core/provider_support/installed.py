@@ -8,7 +8,7 @@ from functools import cache
 from importlib import metadata
 from types import MappingProxyType
 
-from ingressctl.api.kserve.configmaps import IngressConfig
+from ingressctl.api.kserve.config.configmaps import IngressConfig
 from ingressctl.core.provider import Capability, Provider, Traits, get_traits
 from ingressctl.core.snapshot import Reader
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from ingressctl.api.kserve import configmaps
+from ingressctl.api.kserve.config import configmaps
 from ingressctl.api.refs import Ref, ref_of, uid_of
 from ingressctl.core import naming
 from ingressctl.core.kinds import SERVICE

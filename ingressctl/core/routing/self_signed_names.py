@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from ingressctl.api import dns
 from ingressctl.api.formats.network import certificates
-from ingressctl.api.kserve import configmaps
+from ingressctl.api.kserve.config import configmaps
 
 HOSTS_ANNOTATION = "ingressctl.dev/hosts"
 """Lists the certificate's names. A Secret without it belongs to the user and is never changed."""

@@ -7,7 +7,7 @@ from contextlib import suppress
 
 from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.kserve import route_labels
-from ingressctl.api.kserve.configmaps import ConfigError
+from ingressctl.api.kserve.config.configmaps import ConfigError
 from ingressctl.api.kserve.inferenceservices import (
     CLUSTER_LOCAL,
     KNATIVE_VISIBILITY,

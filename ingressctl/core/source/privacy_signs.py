@@ -14,7 +14,8 @@ from functools import lru_cache
 from ingressctl.api.access import settings as access
 from ingressctl.api.annotations import keys
 from ingressctl.api.formats.mappings import get_mapping, get_text, list_items
-from ingressctl.api.kserve import configmaps, inferenceservices
+from ingressctl.api.kserve import inferenceservices
+from ingressctl.api.kserve.config import configmaps
 from ingressctl.api.kserve.inferenceservices import (
     CLUSTER_LOCAL,
     KNATIVE_VISIBILITY,

@@ -9,8 +9,9 @@ from typing import NamedTuple
 
 from ingressctl.api import limits
 from ingressctl.api.formats.mappings import get_mapping
-from ingressctl.api.kserve import configmaps, inferenceservices, route_labels
-from ingressctl.api.kserve.configmaps import ConfigError
+from ingressctl.api.kserve import inferenceservices, route_labels
+from ingressctl.api.kserve.config import configmaps
+from ingressctl.api.kserve.config.configmaps import ConfigError
 from ingressctl.api.refs import Raw, Ref, controller_ref, kind_of, ref_of
 from ingressctl.core.access import controller_annotations, policy
 from ingressctl.core.calls import backends

@@ -9,7 +9,7 @@ import yaml
 
 from ingressctl.api import dns
 from ingressctl.api.formats.messages import msgspec_errors
-from ingressctl.api.kserve.configmaps import ConfigError
+from ingressctl.api.kserve.config.configmaps import ConfigError
 from ingressctl.api.refs import Kind, Ref
 
 T = TypeVar("T")

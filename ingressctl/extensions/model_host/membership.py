@@ -10,8 +10,8 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Iterator
 
 from ingressctl.api import model_host as api
-from ingressctl.api.kserve import configmaps
-from ingressctl.api.kserve.cors import CorsConfig
+from ingressctl.api.kserve.config import configmaps
+from ingressctl.api.kserve.config.cors import CorsConfig
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, ref_of
 from ingressctl.core.control_annotations import is_paused

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from ingressctl.api.kserve import configmaps
+from ingressctl.api.kserve.config import configmaps
 from ingressctl.api.refs import Raw, Ref, uid_of
 from ingressctl.core.kinds import SERVICE
 from ingressctl.core.model import GatewayRef, Route

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from ingressctl.api.kserve import route_pins
+from ingressctl.api.kserve.pins import route_pins
 from ingressctl.api.refs import Raw, Ref
 from ingressctl.core.kinds import KNATIVE_SERVICE
 from ingressctl.core.snapshot import Snapshot

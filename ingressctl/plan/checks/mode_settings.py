@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from urllib.parse import urlsplit
 
-from ingressctl.api.kserve import configmaps
+from ingressctl.api.kserve.config import configmaps
 from ingressctl.api.records import Record
 from ingressctl.api.refs import Ref
 from ingressctl.core.kinds import CONFIG_MAP, KNATIVE_SERVICE

@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ingressctl.api.kserve import configmaps, kserve_controller
+from ingressctl.api.kserve import kserve_controller
+from ingressctl.api.kserve.config import configmaps
 from ingressctl.api.refs import ref_of
 from ingressctl.core.kinds import CONFIG_MAP, DEPLOYMENT
 from ingressctl.core.results.outcome import Finding

@@ -9,7 +9,7 @@ from collections.abc import Iterator
 from datetime import datetime
 
 from ingressctl.api.kserve import inferenceservices, pod_texts, rollouts
-from ingressctl.api.kserve.configmaps import ConfigError
+from ingressctl.api.kserve.config.configmaps import ConfigError
 from ingressctl.api.refs import Raw, Ref, annotations_of
 from ingressctl.core.kinds import DEPLOYMENT, KNATIVE_SERVICE
 from ingressctl.core.snapshot import Reader

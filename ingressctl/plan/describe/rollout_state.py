@@ -6,7 +6,8 @@ from collections.abc import Iterator, Sequence
 
 from ingressctl.api.formats.mappings import get_mapping, get_text, list_items
 from ingressctl.api.kinds import KNATIVE_SERVICE, VIRTUAL_SERVICE
-from ingressctl.api.kserve import rollout_holds, rollout_pins, rollouts, route_pins
+from ingressctl.api.kserve import rollout_holds, rollouts
+from ingressctl.api.kserve.pins import rollout_pins, route_pins
 from ingressctl.api.kserve.rollouts import Progress
 from ingressctl.api.refs import Raw, annotations_of
 from ingressctl.core import control_annotations

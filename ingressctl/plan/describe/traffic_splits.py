@@ -14,10 +14,10 @@ from typing import Any
 from ingressctl.api.formats.mappings import get_text
 from ingressctl.api.kinds import KNATIVE_SERVICE
 from ingressctl.api.knative import ingresses
-from ingressctl.api.kserve import rollout_pins, route_pins
-from ingressctl.api.kserve.configmaps import ConfigError
+from ingressctl.api.kserve.config.configmaps import ConfigError
 from ingressctl.api.kserve.inferenceservices import KIND as INFERENCE_SERVICE
 from ingressctl.api.kserve.inferenceservices import PREVIOUS_TAG, FieldTypeError, InferenceService
+from ingressctl.api.kserve.pins import rollout_pins, route_pins
 from ingressctl.api.kserve.recorded_mode import read_mode
 from ingressctl.api.kserve.rollouts import Progress
 from ingressctl.api.records import Record, replace

@@ -10,7 +10,8 @@ from urllib.parse import urlsplit
 from ingressctl.api import calls
 from ingressctl.api.annotations.tag_header import read_tag_header
 from ingressctl.api.formats.network import urls
-from ingressctl.api.kserve import configmaps, inferencegraphs, inferenceservices
+from ingressctl.api.kserve import inferencegraphs, inferenceservices
+from ingressctl.api.kserve.config import configmaps
 from ingressctl.api.kserve.inferencegraphs import KIND, Fallback, Spec, Step
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, ref_of

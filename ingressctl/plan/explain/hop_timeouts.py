@@ -7,7 +7,7 @@ from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.knative import serving_config
 from ingressctl.api.knative.admission import defaulting
 from ingressctl.api.kserve import inferenceservices
-from ingressctl.api.kserve.configmaps import ConfigError
+from ingressctl.api.kserve.config.configmaps import ConfigError
 from ingressctl.api.refs import Raw, Ref, controller_ref
 from ingressctl.core.calls import backends
 from ingressctl.core.kinds import KNATIVE_REVISION, KNATIVE_SERVICE

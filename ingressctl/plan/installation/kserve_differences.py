@@ -11,7 +11,8 @@ from contextlib import suppress
 
 from ingressctl.api.annotations import keys, registry
 from ingressctl.api.formats.mappings import get_mapping, get_text
-from ingressctl.api.kserve import configmaps, inferencegraphs, inferenceservices, known_settings
+from ingressctl.api.kserve import inferencegraphs, inferenceservices
+from ingressctl.api.kserve.config import configmaps, known_settings
 from ingressctl.api.kserve.inferenceservices import (
     CLUSTER_LOCAL,
     GATEWAYS_ANNOTATION,

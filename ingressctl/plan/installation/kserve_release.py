@@ -6,7 +6,8 @@ from collections.abc import Iterator
 from itertools import islice
 
 from ingressctl.api.formats.mappings import get_mapping, get_text, list_items
-from ingressctl.api.kserve import configmaps, inferenceservices, kserve_controller, releases
+from ingressctl.api.kserve import inferenceservices, kserve_controller, releases
+from ingressctl.api.kserve.config import configmaps
 from ingressctl.api.kserve.releases import Feature
 from ingressctl.api.records import Record
 from ingressctl.api.refs import Raw, Ref, annotations_of, kind_of, owner_of, ref_of

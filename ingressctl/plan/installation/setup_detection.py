@@ -11,14 +11,9 @@ from collections.abc import Container, Iterable, Sequence
 from itertools import islice
 
 from ingressctl.api.formats.mappings import get_list, get_text
-from ingressctl.api.kserve import (
-    configmaps,
-    inferencegraphs,
-    inferenceservices,
-    kserve_controller,
-    rollouts,
-    route_pins,
-)
+from ingressctl.api.kserve import inferencegraphs, inferenceservices, kserve_controller, rollouts
+from ingressctl.api.kserve.config import configmaps
+from ingressctl.api.kserve.pins import route_pins
 from ingressctl.api.records import Record, replace
 from ingressctl.api.refs import Raw, kind_of, owner_of, ref_of
 from ingressctl.core.controllers.controller import Setup

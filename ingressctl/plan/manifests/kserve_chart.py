@@ -12,7 +12,8 @@ from collections.abc import Iterator
 from typing import Any
 
 from ingressctl.api.formats.mappings import get_mapping, get_text
-from ingressctl.api.kserve import configmaps, releases
+from ingressctl.api.kserve import releases
+from ingressctl.api.kserve.config import configmaps
 from ingressctl.api.kserve.releases import Feature
 from ingressctl.api.refs import Raw
 from ingressctl.plan.manifests import partial_config

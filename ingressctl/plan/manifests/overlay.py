@@ -14,7 +14,8 @@ from typing import Any
 
 from ingressctl.api.formats.mappings import list_items, omit_keys
 from ingressctl.api.knative import config_mistakes
-from ingressctl.api.kserve import configmaps, route_labels
+from ingressctl.api.kserve import route_labels
+from ingressctl.api.kserve.config import configmaps
 from ingressctl.api.records import Record, replace
 from ingressctl.api.refs import Raw, Ref, kind_of, owner_of, ref_of
 from ingressctl.api.schemas import statuses

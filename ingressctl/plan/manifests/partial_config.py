@@ -11,7 +11,7 @@ from collections.abc import Mapping, Sequence
 from typing import Any
 
 from ingressctl.api.formats.mappings import get_mapping
-from ingressctl.api.kserve import configmaps
+from ingressctl.api.kserve.config import configmaps
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, annotations_of, kind_of, ref_of, uid_of
 from ingressctl.core.kinds import CONFIG_MAP

@@ -6,7 +6,8 @@ from collections.abc import Iterator
 
 from ingressctl.api.formats.mappings import get_text
 from ingressctl.api.formats.messages.spelling import format_list
-from ingressctl.api.kserve import configmaps, inferenceservices
+from ingressctl.api.kserve import inferenceservices
+from ingressctl.api.kserve.config import configmaps
 from ingressctl.api.refs import Ref
 from ingressctl.core.findings import is_warning_or_error
 from ingressctl.core.provider_support import losses

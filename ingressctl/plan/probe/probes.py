@@ -8,7 +8,7 @@ from itertools import compress
 
 from ingressctl.api.annotations.tag_header import read_tag_header
 from ingressctl.api.knative.ingresses import HASH_HEADER
-from ingressctl.api.kserve.configmaps import IngressConfig
+from ingressctl.api.kserve.config.configmaps import IngressConfig
 from ingressctl.api.kserve.inferenceservices import format_inference_paths
 from ingressctl.api.kserve.recorded_mode import read_mode
 from ingressctl.api.records import Record, replace

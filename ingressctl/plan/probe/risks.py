@@ -5,7 +5,8 @@ from __future__ import annotations
 from ingressctl.api.admission import modes
 from ingressctl.api.admission.scaling import CLASS_ANNOTATION
 from ingressctl.api.formats.mappings import get_mapping, get_text, list_items
-from ingressctl.api.kserve import configmaps, inferencegraphs, inferenceservices, route_labels
+from ingressctl.api.kserve import inferencegraphs, inferenceservices, route_labels
+from ingressctl.api.kserve.config import configmaps
 from ingressctl.api.refs import Raw, annotations_of, kind_of, owner_of, ref_of
 from ingressctl.core.kinds import DEPLOYMENT, KNATIVE_SERVICE
 from ingressctl.core.snapshot import Reader

@@ -12,7 +12,7 @@ from ingressctl.api import calls
 from ingressctl.api.annotations.tag_header import read_tag_header
 from ingressctl.api.formats.mappings import get_text
 from ingressctl.api.kserve import inferenceservices
-from ingressctl.api.kserve.configmaps import ConfigError
+from ingressctl.api.kserve.config.configmaps import ConfigError
 from ingressctl.api.kserve.inferenceservices import (
     OPTIONAL_COMPONENTS,
     InferenceService,

@@ -11,7 +11,7 @@ from typing import Literal
 
 from ingressctl.api.formats.mappings import get_mapping, list_items
 from ingressctl.api.knative import ingresses, keys
-from ingressctl.api.kserve import configmaps
+from ingressctl.api.kserve.config import configmaps
 from ingressctl.api.model_host import lists_models
 from ingressctl.api.records import Record
 from ingressctl.api.refs import Raw, Ref, is_alias, labels_of, owner_of, ref_of

@@ -13,7 +13,8 @@ from collections.abc import Iterable, Iterator, Mapping
 from itertools import chain
 
 from ingressctl.api.formats.network import urls
-from ingressctl.api.kserve import configmaps, inferencegraphs, inferenceservices
+from ingressctl.api.kserve import inferencegraphs, inferenceservices
+from ingressctl.api.kserve.config import configmaps
 from ingressctl.api.model_host import lists_models
 from ingressctl.api.records import replace
 from ingressctl.api.refs import (

@@ -10,7 +10,8 @@ from collections.abc import Container, Iterable, Iterator, Mapping
 from datetime import UTC, datetime
 from functools import lru_cache
 
-from ingressctl.api.kserve import configmaps, inferencegraphs, inferenceservices
+from ingressctl.api.kserve import inferencegraphs, inferenceservices
+from ingressctl.api.kserve.config import configmaps
 from ingressctl.api.model_host import lists_models
 from ingressctl.api.records import Record, replace
 from ingressctl.api.refs import Raw, Ref, ref_of

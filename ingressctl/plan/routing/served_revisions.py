@@ -10,7 +10,8 @@ from collections.abc import Iterator, Mapping
 from datetime import datetime
 
 from ingressctl.api.knative import names
-from ingressctl.api.kserve import configmaps, inferenceservices
+from ingressctl.api.kserve import inferenceservices
+from ingressctl.api.kserve.config import configmaps
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, controller_ref, ref_of
 from ingressctl.core.kinds import KNATIVE_CONFIGURATION, KNATIVE_REVISION, KNATIVE_SERVICE

@@ -14,7 +14,7 @@ from typing import Any
 
 from ingressctl.api.formats.messages import spelling
 from ingressctl.api.knative import config_mistakes
-from ingressctl.api.kserve import config_checks, configmaps
+from ingressctl.api.kserve.config import config_checks, configmaps
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.core.settings import Settings

@@ -10,7 +10,7 @@ from collections.abc import Sequence
 
 from ingressctl.api.formats.mappings import get_mapping, get_text
 from ingressctl.api.formats.network import urls
-from ingressctl.api.kserve import configmaps
+from ingressctl.api.kserve.config import configmaps
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, kind_of, owner_of
 from ingressctl.core import naming

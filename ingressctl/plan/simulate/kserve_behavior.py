@@ -12,7 +12,8 @@ from datetime import datetime
 from ingressctl.api import deployer_metadata
 from ingressctl.api.annotations import keys
 from ingressctl.api.formats.mappings import get_mapping
-from ingressctl.api.kserve import inferenceservices, known_settings
+from ingressctl.api.kserve import inferenceservices
+from ingressctl.api.kserve.config import known_settings
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, annotations_of, kind_of, labels_of, owner_of, ref_of
 from ingressctl.core.results.outcome import Outcome

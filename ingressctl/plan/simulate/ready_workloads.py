@@ -7,8 +7,8 @@ from typing import Any
 from ingressctl.api.formats.mappings import get_mapping, get_text
 from ingressctl.api.knative import names
 from ingressctl.api.knative.admission import defaulting
-from ingressctl.api.kserve import route_pins
-from ingressctl.api.kserve.configmaps import ConfigError
+from ingressctl.api.kserve.config.configmaps import ConfigError
+from ingressctl.api.kserve.pins import route_pins
 from ingressctl.api.refs import Raw, controller_ref, kind_of, labels_of, ref_of
 from ingressctl.core import naming
 from ingressctl.core.kinds import HTTP_PROXY, HTTP_ROUTE

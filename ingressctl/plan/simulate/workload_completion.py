@@ -35,7 +35,7 @@ from datetime import datetime
 from ingressctl.api.formats.mappings import get_mapping, omit_keys
 from ingressctl.api.formats.merge_patch import apply_merge_patch
 from ingressctl.api.knative.admission import defaulting
-from ingressctl.api.kserve import route_pins
+from ingressctl.api.kserve.pins import route_pins
 from ingressctl.api.kserve.releases import Feature
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, annotations_of, controller_ref, kind_of, labels_of, ref_of

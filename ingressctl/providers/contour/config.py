@@ -8,7 +8,7 @@ from typing import Annotated
 import msgspec
 
 from ingressctl.api.formats.go import durations
-from ingressctl.api.kserve.configmaps import ConfigError
+from ingressctl.api.kserve.config.configmaps import ConfigError
 from ingressctl.api.refs import Raw, Ref
 from ingressctl.core.kinds import SECRET, SERVICE
 from ingressctl.core.snapshot import Reader

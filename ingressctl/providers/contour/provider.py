@@ -6,7 +6,7 @@ from collections.abc import Iterable, Iterator
 from types import MappingProxyType
 
 from ingressctl.api.formats import request_metrics
-from ingressctl.api.kserve.configmaps import ConfigError
+from ingressctl.api.kserve.config.configmaps import ConfigError
 from ingressctl.api.refs import Raw, Ref
 from ingressctl.core import emitting
 from ingressctl.core.backend_metrics import NamedMeter

@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 
 from ingressctl.api.formats.mappings import list_items
-from ingressctl.api.kserve import configmaps
+from ingressctl.api.kserve.config import configmaps
 from ingressctl.api.refs import Ref, ref_of
 from ingressctl.api.switches import Switch
 from ingressctl.core.kinds import GATEWAY

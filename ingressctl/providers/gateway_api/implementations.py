@@ -9,7 +9,7 @@ from typing import NamedTuple
 from ingressctl.api import gateway_features
 from ingressctl.api.formats.mappings import get_text
 from ingressctl.api.gateway_features import Feature, Implementation
-from ingressctl.api.kserve import configmaps
+from ingressctl.api.kserve.config import configmaps
 from ingressctl.api.refs import Raw, Ref, labels_of
 from ingressctl.core.kinds import GATEWAY
 from ingressctl.core.routing import gateway_services

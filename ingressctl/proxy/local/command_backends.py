@@ -12,7 +12,7 @@ from pathlib import Path
 from typing import NamedTuple
 
 from ingressctl.api.knative.autoscaler_config import AutoscalerConfig
-from ingressctl.api.kserve.configmaps import ConfigError
+from ingressctl.api.kserve.config.configmaps import ConfigError
 from ingressctl.api.records import Record, replace
 from ingressctl.core.model import Service
 from ingressctl.core.results.scaling import ScalingSpec

@@ -9,7 +9,7 @@ import aiohttp
 import grpc
 import msgspec
 
-from ingressctl.api.kserve.configmaps import ConfigError
+from ingressctl.api.kserve.config.configmaps import ConfigError
 from ingressctl.api.records import Record
 from ingressctl.api.refs import Raw
 

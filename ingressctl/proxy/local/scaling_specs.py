@@ -6,7 +6,7 @@ from collections.abc import Mapping
 
 from ingressctl.api.knative import autoscaler_config, autoscaling
 from ingressctl.api.knative.autoscaler_config import AutoscalerConfig
-from ingressctl.api.kserve.configmaps import ConfigError
+from ingressctl.api.kserve.config.configmaps import ConfigError
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Ref
 from ingressctl.core.results.scaling import ScalingSpec

@@ -15,7 +15,7 @@ from datetime import UTC, datetime
 from pathlib import Path
 
 from ingressctl.api.formats.network import urls
-from ingressctl.api.kserve.configmaps import ConfigError
+from ingressctl.api.kserve.config.configmaps import ConfigError
 from ingressctl.api.kserve.inferenceservices import PREVIOUS_TAG
 from ingressctl.api.model_host import INNER_HOST_SUFFIX
 from ingressctl.api.records import Record, replace

@@ -7,7 +7,7 @@ from contextlib import suppress
 from ingressctl.api.access import settings
 from ingressctl.api.annotations.registry import KSERVE, ROUTED
 from ingressctl.api.formats.mappings import get_mapping
-from ingressctl.api.kserve.configmaps import ConfigError
+from ingressctl.api.kserve.config.configmaps import ConfigError
 from ingressctl.api.kserve.inferenceservices import FieldTypeError
 from ingressctl.api.records import replace
 from ingressctl.api.refs import (

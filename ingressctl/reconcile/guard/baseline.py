@@ -11,7 +11,7 @@ from contextlib import suppress
 import msgspec
 
 from ingressctl import __version__
-from ingressctl.api.kserve import configmaps
+from ingressctl.api.kserve.config import configmaps
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref
 from ingressctl.core.compat.differences import Compat, UnknownSwitchError

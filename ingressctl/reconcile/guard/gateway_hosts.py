@@ -10,7 +10,7 @@ from __future__ import annotations
 from contextlib import suppress
 
 from ingressctl.api.formats.mappings import get_text, list_items
-from ingressctl.api.kserve.configmaps import ConfigError
+from ingressctl.api.kserve.config.configmaps import ConfigError
 from ingressctl.api.refs import Raw
 from ingressctl.core.routing import self_signed_names
 from ingressctl.core.snapshot import Reader

@@ -16,7 +16,7 @@ from urllib.parse import urlsplit
 from ingressctl.api.calls import Call
 from ingressctl.api.formats.mappings import get_text
 from ingressctl.api.formats.merge_patch import apply_merge_patch
-from ingressctl.api.kserve.configmaps import ConfigError
+from ingressctl.api.kserve.config.configmaps import ConfigError
 from ingressctl.api.refs import Raw, Ref, kind_of, labels_of, owner_of, ref_of
 from ingressctl.core.kinds import KNATIVE_SERVICE
 from ingressctl.core.naming import InvalidNameError, is_in_cluster

@@ -9,7 +9,7 @@ from __future__ import annotations
 from functools import reduce
 
 from ingressctl.api.formats.merge_patch import apply_merge_patch
-from ingressctl.api.kserve import config_checks
+from ingressctl.api.kserve.config import config_checks
 from ingressctl.api.refs import Kind, Raw, Ref, ref_of
 from ingressctl.api.schemas import shapes, statuses
 from ingressctl.api.switches import Switch

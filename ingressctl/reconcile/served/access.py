@@ -7,7 +7,7 @@ from contextlib import suppress
 
 from ingressctl.api.annotations.registry import KSERVE
 from ingressctl.api.knative import ingresses
-from ingressctl.api.kserve.configmaps import ConfigError
+from ingressctl.api.kserve.config.configmaps import ConfigError
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, labels_of, owner_of, ref_of
 from ingressctl.core import findings

@@ -14,7 +14,7 @@ from contextlib import suppress
 from ingressctl.api import gateway_features
 from ingressctl.api.annotations import keys
 from ingressctl.api.annotations.registry import KSERVE
-from ingressctl.api.kserve import configmaps
+from ingressctl.api.kserve.config import configmaps
 from ingressctl.api.kserve.inferenceservices import FieldTypeError
 from ingressctl.api.records import replace
 from ingressctl.api.refs import (

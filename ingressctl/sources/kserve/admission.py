@@ -7,7 +7,8 @@ from typing import TYPE_CHECKING
 
 from ingressctl.api import admission, limits
 from ingressctl.api.admission import modes
-from ingressctl.api.kserve import configmaps, inferencegraphs, inferenceservices
+from ingressctl.api.kserve import inferencegraphs, inferenceservices
+from ingressctl.api.kserve.config import configmaps
 from ingressctl.api.kserve.inferenceservices import FieldTypeError
 from ingressctl.api.kserve.releases import Feature, Features
 from ingressctl.api.refs import (

@@ -7,7 +7,7 @@ from functools import partial
 from typing import TYPE_CHECKING, Any
 
 from ingressctl.api.kserve import inferencegraphs, inferenceservices
-from ingressctl.api.kserve.configmaps import ConfigError
+from ingressctl.api.kserve.config.configmaps import ConfigError
 from ingressctl.api.kserve.rollouts import read_progress
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, kind_of

@@ -12,7 +12,7 @@ from ingressctl.api.knative import (
     serving_config,
 )
 from ingressctl.api.knative.admission.fields import Node
-from ingressctl.api.kserve.configmaps import ConfigError
+from ingressctl.api.kserve.config.configmaps import ConfigError
 from ingressctl.core.results.scaling import Decision
 from ingressctl.extensions.autoscaling import decision, spec
 

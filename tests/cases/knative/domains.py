@@ -5,7 +5,7 @@ from __future__ import annotations
 import msgspec
 
 from ingressctl.api.knative import ingress_validation, ingresses, names
-from ingressctl.api.kserve.configmaps import ConfigError
+from ingressctl.api.kserve.config.configmaps import ConfigError
 from ingressctl.api.refs import annotations_of, labels_of, ref_of
 from ingressctl.core import naming
 from ingressctl.core.routing import knative_hosts

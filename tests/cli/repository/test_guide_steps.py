@@ -8,7 +8,7 @@ import pytest
 import yaml
 
 from ingressctl.api.formats.merge_patch import apply_merge_patch
-from ingressctl.api.kserve.configmaps import KSERVE_DEFAULTS
+from ingressctl.api.kserve.config.configmaps import KSERVE_DEFAULTS
 from tests import tiers
 from tests.cli.cli_runner import run
 from tests.cli.repository.files import ALL, commit, obj, write

@@ -10,7 +10,7 @@ from typing import NamedTuple
 from ingressctl.api.formats.mappings import get_mapping, omit_empty, omit_keys
 from ingressctl.api.kserve import inferenceservices, rollout_holds, rollouts
 from ingressctl.api.kserve.inferenceservices import STOP_ANNOTATION
-from ingressctl.api.kserve.rollout_pins import PREVIOUS_FIELD, STABLE_FIELD
+from ingressctl.api.kserve.pins.rollout_pins import PREVIOUS_FIELD, STABLE_FIELD
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Ref, annotations_of, controller_ref, ref_of, version_of
 from ingressctl.core.kinds import DEPLOYMENT, KNATIVE_SERVICE, SERVICE

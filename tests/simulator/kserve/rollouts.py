@@ -4,7 +4,8 @@ from contextlib import contextmanager
 from dataclasses import replace
 from random import Random
 
-from ingressctl.api.kserve import inferenceservices, rollout_holds, rollout_pins
+from ingressctl.api.kserve import inferenceservices, rollout_holds
+from ingressctl.api.kserve.pins import rollout_pins
 from ingressctl.api.kserve.rollouts import with_progress
 from ingressctl.api.refs import Ref, ref_of
 from ingressctl.cluster.client.api_errors import ApiStatusError

@@ -3,7 +3,8 @@
 import pytest
 
 from ingressctl.api.formats.merge_patch import apply_merge_patch
-from ingressctl.api.kserve import rollout_holds, rollout_pins, route_pins
+from ingressctl.api.kserve import rollout_holds
+from ingressctl.api.kserve.pins import rollout_pins, route_pins
 from ingressctl.api.kserve.rollouts import Observed
 from ingressctl.api.records import replace
 from ingressctl.core.kinds import KNATIVE_REVISION

@@ -3,7 +3,7 @@
 import pytest
 
 from ingressctl.api.kserve.inferenceservices import STOP_ANNOTATION
-from ingressctl.api.kserve.rollout_pins import PREVIOUS_FIELD, STABLE_FIELD
+from ingressctl.api.kserve.pins.rollout_pins import PREVIOUS_FIELD, STABLE_FIELD
 from ingressctl.core.kinds import KNATIVE_REVISION
 from ingressctl.core.status.route_status import SERVED_ANNOTATION
 from ingressctl.sources.kserve.checks import canary_sizes

@@ -13,7 +13,7 @@ from functools import cache, cached_property
 
 from ingressctl.api import dns
 from ingressctl.api.formats.network import certificates
-from ingressctl.api.kserve.configmaps import ConfigError
+from ingressctl.api.kserve.config.configmaps import ConfigError
 from ingressctl.api.kserve.inferenceservices import TLS_ANNOTATION
 from ingressctl.api.refs import (
     Raw,

@@ -6,7 +6,7 @@ import re
 from collections.abc import Iterator
 
 from ingressctl.api.formats.mappings import get_mapping, get_text, list_items
-from ingressctl.api.kserve import configmaps
+from ingressctl.api.kserve.config import configmaps
 from ingressctl.api.kserve.inferenceservices import TLS_ANNOTATION
 from ingressctl.api.refs import Raw, Ref, annotations_of, kind_of, ref_of
 from ingressctl.core.kinds import (

@@ -7,7 +7,8 @@ from collections.abc import Iterable
 from ingressctl.api import dns
 from ingressctl.api.formats.mappings import get_text
 from ingressctl.api.formats.network import urls
-from ingressctl.api.kserve import configmaps, inferenceservices
+from ingressctl.api.kserve import inferenceservices
+from ingressctl.api.kserve.config import configmaps
 from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.core import naming
 from ingressctl.core.kinds import CONFIG_MAP

@@ -6,7 +6,7 @@ from collections.abc import Iterator, Mapping
 from urllib.parse import urlsplit
 
 from ingressctl.api.formats.mappings import get_mapping, get_text
-from ingressctl.api.kserve import configmaps
+from ingressctl.api.kserve.config import configmaps
 from ingressctl.api.kserve.inferenceservices import (
     CLUSTER_LOCAL,
     COMPONENTS,

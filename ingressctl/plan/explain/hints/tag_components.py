@@ -6,7 +6,7 @@ from collections.abc import Container, Iterator, Sequence
 from contextlib import suppress
 
 from ingressctl.api.formats.mappings import get_mapping, list_items
-from ingressctl.api.kserve.configmaps import ConfigError
+from ingressctl.api.kserve.config.configmaps import ConfigError
 from ingressctl.api.kserve.inferenceservices import InferenceService
 from ingressctl.api.kserve.recorded_mode import read_mode
 from ingressctl.core.snapshot import Reader

@@ -5,8 +5,9 @@ from __future__ import annotations
 from collections.abc import Collection, Iterator
 
 from ingressctl.api.formats.mappings import get_mapping
-from ingressctl.api.kserve import rollout_pins, rollouts
+from ingressctl.api.kserve import rollouts
 from ingressctl.api.kserve.inferenceservices import Canary, InferenceService
+from ingressctl.api.kserve.pins import rollout_pins
 from ingressctl.core import findings
 from ingressctl.core.snapshot import Reader
 from ingressctl.finding_codes import codes

@@ -11,7 +11,7 @@ from collections.abc import Iterable, Iterator
 from typing import NamedTuple
 
 from ingressctl.api.formats.messages.spelling import format_list
-from ingressctl.api.kserve import configmaps
+from ingressctl.api.kserve.config import configmaps
 from ingressctl.api.refs import Ref, annotations_of
 from ingressctl.core.access import controller_annotations
 from ingressctl.core.controllers import remedies

@@ -5,7 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ingressctl.api.formats.mappings import get_text
-from ingressctl.api.kserve import configmaps, inferenceservices
+from ingressctl.api.kserve import inferenceservices
+from ingressctl.api.kserve.config import configmaps
 from ingressctl.api.kserve.releases import Feature
 from ingressctl.api.refs import Ref
 from ingressctl.core.results.outcome import Finding

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ingressctl.api.kserve.configmaps import ConfigError
+from ingressctl.api.kserve.config.configmaps import ConfigError
 from ingressctl.api.refs import Ref
 from ingressctl.core.kinds import CONFIG_MAP, GATEWAY, KNATIVE_SERVICE
 from ingressctl.core.results.outcome import Finding

@@ -7,7 +7,7 @@ from collections.abc import Callable, Iterator, Mapping
 from typing import Any, TypeVar
 
 from ingressctl.api.formats.go import durations
-from ingressctl.api.kserve.configmaps import EXAMPLE_KEY, ConfigError
+from ingressctl.api.kserve.config.configmaps import EXAMPLE_KEY, ConfigError
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Ref
 from ingressctl.core.kinds import CONFIG_MAP, SECRET

@@ -8,7 +8,7 @@ import msgspec
 
 from ingressctl.api import gateway_features
 from ingressctl.api.gateway_features import Feature, Implementation, ImplementationName
-from ingressctl.api.kserve.configmaps import ConfigError
+from ingressctl.api.kserve.config.configmaps import ConfigError
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Ref
 from ingressctl.core.kinds import GATEWAY, SERVICE

@@ -6,7 +6,7 @@ from collections.abc import Collection
 
 from ingressctl.api.formats.mappings import list_items
 from ingressctl.api.knative import ingresses
-from ingressctl.api.kserve import configmaps
+from ingressctl.api.kserve.config import configmaps
 from ingressctl.api.refs import Raw, Ref, labels_of, ref_of
 from ingressctl.core.kinds import HTTP_ROUTE, REFERENCE_GRANT, SERVICE
 from ingressctl.core.results.shared_objects import SharedChanges, SharedObject

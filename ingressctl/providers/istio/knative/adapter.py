@@ -7,7 +7,7 @@ from collections.abc import Iterable, Iterator
 from ingressctl.api.knative import ingresses
 from ingressctl.api.knative.ingresses import CLUSTER_LOCAL, EXTERNAL, KIngress
 from ingressctl.api.knative.istio_config import ConfiguredGateway, IstioConfig
-from ingressctl.api.kserve.configmaps import ConfigError
+from ingressctl.api.kserve.config.configmaps import ConfigError
 from ingressctl.api.refs import Raw, ref_of
 from ingressctl.api.switches import Switch
 from ingressctl.core.controllers import remedies

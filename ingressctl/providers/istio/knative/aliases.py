@@ -7,7 +7,7 @@ under that gateway's name, which also tells whether it is public.
 from __future__ import annotations
 
 from ingressctl.api.knative.ingresses import CLUSTER_LOCAL
-from ingressctl.api.kserve.configmaps import ConfigError
+from ingressctl.api.kserve.config.configmaps import ConfigError
 from ingressctl.api.refs import Raw, controller_ref
 from ingressctl.core.kinds import KNATIVE_INGRESS, SECRET
 from ingressctl.core.snapshot import Reader

@@ -7,7 +7,7 @@ from collections.abc import Mapping
 from ingressctl.api.knative import istio_config
 from ingressctl.api.knative.ingresses import CLUSTER_LOCAL, EXTERNAL, Visibility
 from ingressctl.api.knative.istio_config import NAME, IstioConfig
-from ingressctl.api.kserve.configmaps import ConfigError
+from ingressctl.api.kserve.config.configmaps import ConfigError
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Reader
 from ingressctl.extensions.kingress.adapter import read_config

@@ -14,7 +14,7 @@ from ingressctl.api.knative.admission import defaulting, users, validation, warn
 from ingressctl.api.knative.admission.fields import MAX_INT32, WrongTypeError
 from ingressctl.api.knative.autoscaler_config import AutoscalerConfig
 from ingressctl.api.knative.serving_config import Features
-from ingressctl.api.kserve.configmaps import ConfigError
+from ingressctl.api.kserve.config.configmaps import ConfigError
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, annotations_of, controller_of, labels_of, uid_of
 from ingressctl.core.results.outcome import Finding

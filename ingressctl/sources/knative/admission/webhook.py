@@ -13,7 +13,7 @@ from ingressctl.api.admission import Admitted, FieldError
 from ingressctl.api.knative import autoscaler_config, autoscaling_admission, serving_config
 from ingressctl.api.knative.admission import defaulting, networking, users, validation, warnings
 from ingressctl.api.knative.admission.fields import Node, WrongTypeError
-from ingressctl.api.kserve.configmaps import ConfigError
+from ingressctl.api.kserve.config.configmaps import ConfigError
 from ingressctl.api.records import Record
 from ingressctl.api.refs import Kind, Raw, controller_of, ref_of
 from ingressctl.api.refusals import take_errors

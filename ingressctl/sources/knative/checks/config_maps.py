@@ -15,7 +15,7 @@ from ingressctl.api.knative import (
 )
 from ingressctl.api.knative.admission import warnings
 from ingressctl.api.knative.serving_config import ConfigKeyError
-from ingressctl.api.kserve.configmaps import ConfigError
+from ingressctl.api.kserve.config.configmaps import ConfigError
 from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.core.kinds import CONFIG_MAP
 from ingressctl.core.results.outcome import Finding

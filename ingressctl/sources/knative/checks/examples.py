@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator, Mapping
 
 from ingressctl.api.knative import config_mistakes, network_config, serving_config
-from ingressctl.api.kserve import config_checks
-from ingressctl.api.kserve.configmaps import EXAMPLE_KEY, ConfigError
+from ingressctl.api.kserve.config import config_checks
+from ingressctl.api.kserve.config.configmaps import EXAMPLE_KEY, ConfigError
 from ingressctl.api.refs import Raw, annotations_of, ref_of
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.source.checks import CheckContext

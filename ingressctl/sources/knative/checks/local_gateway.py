@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 
-from ingressctl.api.kserve import configmaps
+from ingressctl.api.kserve.config import configmaps
 from ingressctl.api.refs import Ref, annotations_of, is_alias
 from ingressctl.core import naming
 from ingressctl.core.controllers import remedies

@@ -11,7 +11,7 @@ from collections.abc import Collection, Iterator
 
 from ingressctl.api.formats.timestamps import format_timestamp
 from ingressctl.api.knative import ingresses, keys
-from ingressctl.api.kserve import route_pins
+from ingressctl.api.kserve.pins import route_pins
 from ingressctl.api.refs import (
     Raw,
     Ref,

@@ -5,7 +5,7 @@ from __future__ import annotations
 from datetime import datetime
 
 from ingressctl.api.knative import names
-from ingressctl.api.kserve.configmaps import ConfigError
+from ingressctl.api.kserve.config.configmaps import ConfigError
 from ingressctl.api.observed_generation import is_observed
 from ingressctl.api.refs import Raw, is_terminating, ref_of
 from ingressctl.core.results.outcome import Outcome, ReconcileFailure

@@ -7,7 +7,7 @@ from collections.abc import Callable, Iterable, Iterator
 from ingressctl.api import limits
 from ingressctl.api.knative import ingresses, names
 from ingressctl.api.knative.ingresses import CLUSTER_LOCAL, EXTERNAL, KIngress, Rule
-from ingressctl.api.kserve import configmaps
+from ingressctl.api.kserve.config import configmaps
 from ingressctl.api.observed_generation import is_observed
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, owner_of

@@ -9,7 +9,7 @@ from functools import partial
 from ingressctl.api import limits
 from ingressctl.api.knative import ingress_validation, ingresses
 from ingressctl.api.knative.ingresses import FINALIZER, KIngress
-from ingressctl.api.kserve.configmaps import ConfigError
+from ingressctl.api.kserve.config.configmaps import ConfigError
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, is_terminating, ref_of
 from ingressctl.api.schemas.acceptance import generated

@@ -6,7 +6,7 @@ from datetime import datetime
 
 from ingressctl.api.knative import autoscaler_config, autoscaling
 from ingressctl.api.knative.autoscaler_config import HPA, KPA, AutoscalerConfig
-from ingressctl.api.kserve.configmaps import ConfigError
+from ingressctl.api.kserve.config.configmaps import ConfigError
 from ingressctl.api.refs import Raw, annotations_of
 from ingressctl.core.results.outcome import Outcome, ReconcileFailure
 from ingressctl.core.snapshot import Reader

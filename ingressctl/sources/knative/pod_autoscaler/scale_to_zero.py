@@ -11,7 +11,7 @@ import contextlib
 
 from ingressctl.api.formats.go import go_values
 from ingressctl.api.knative import deployment_config, keys, ports
-from ingressctl.api.kserve.configmaps import ConfigError
+from ingressctl.api.kserve.config.configmaps import ConfigError
 from ingressctl.api.refs import Raw, annotations_of
 from ingressctl.core.results.probes import ProbeRequest
 from ingressctl.core.results.scaling import Decision

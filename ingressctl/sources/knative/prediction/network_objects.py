@@ -13,7 +13,7 @@ from typing import TYPE_CHECKING, Any
 
 from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.knative import ingress_validation, ingresses, keys
-from ingressctl.api.kserve import configmaps
+from ingressctl.api.kserve.config import configmaps
 from ingressctl.api.kserve.inferenceservices import CLUSTER_LOCAL
 from ingressctl.api.records import Record
 from ingressctl.api.refs import (

@@ -15,7 +15,7 @@ from ingressctl.api.formats.mappings import list_items
 from ingressctl.api.knative import ingresses
 from ingressctl.api.knative.admission import defaulting
 from ingressctl.api.knative.names import predict_latest_revision
-from ingressctl.api.kserve import route_pins
+from ingressctl.api.kserve.pins import route_pins
 from ingressctl.api.observed_generation import is_observed
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, controller_ref, kind_of, owner_of, ref_of

@@ -11,7 +11,7 @@ from ingressctl.api.knative import (
     observability_config,
     serving_config,
 )
-from ingressctl.api.kserve.configmaps import ConfigError
+from ingressctl.api.kserve.config.configmaps import ConfigError
 from ingressctl.api.records import Record
 from ingressctl.api.refs import Raw
 from ingressctl.core.routing import knative_hosts

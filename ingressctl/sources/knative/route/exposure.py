@@ -12,7 +12,7 @@ import msgspec
 
 from ingressctl.api.formats.mappings import list_items
 from ingressctl.api.knative import ingresses, keys
-from ingressctl.api.kserve.configmaps import ConfigError
+from ingressctl.api.kserve.config.configmaps import ConfigError
 from ingressctl.api.refs import Raw, labels_of, ref_of, version_of
 from ingressctl.core.results.outcome import Patch
 from ingressctl.core.routing import knative_hosts

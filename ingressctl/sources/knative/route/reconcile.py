@@ -7,7 +7,7 @@ from datetime import UTC, datetime, timedelta
 
 from ingressctl.api import backups
 from ingressctl.api.knative import ingresses, keys
-from ingressctl.api.kserve.configmaps import ConfigError
+from ingressctl.api.kserve.config.configmaps import ConfigError
 from ingressctl.api.observed_generation import is_observed
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, annotations_of, is_terminating, labels_of

@@ -8,7 +8,7 @@ from typing import Any
 from ingressctl.api.formats.mappings import omit_keys
 from ingressctl.api.knative import keys
 from ingressctl.api.knative.admission import defaulting, normalization
-from ingressctl.api.kserve import route_pins
+from ingressctl.api.kserve.pins import route_pins
 from ingressctl.api.observed_generation import is_observed
 from ingressctl.api.refs import Raw, Ref, annotations_of, labels_of, ref_of
 from ingressctl.core.kinds import Resource

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from datetime import datetime
 
-from ingressctl.api.kserve import configmaps
+from ingressctl.api.kserve.config import configmaps
 from ingressctl.api.model_host import lists_models
 from ingressctl.api.refs import Owner, Raw, Ref, owner_of, ref_of
 from ingressctl.api.switches import Switch

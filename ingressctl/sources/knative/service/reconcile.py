@@ -7,7 +7,7 @@ from datetime import datetime
 from functools import partial
 from typing import Any
 
-from ingressctl.api.kserve import route_pins
+from ingressctl.api.kserve.pins import route_pins
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, is_terminating, owner_of
 from ingressctl.core.results.outcome import Outcome

@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 from ingressctl.api.annotations.keys import ABORTED_GENERATION
-from ingressctl.api.kserve import configmaps, rollouts
+from ingressctl.api.kserve import rollouts
+from ingressctl.api.kserve.config import configmaps
 from ingressctl.api.kserve.inferenceservices import InferenceService
 from ingressctl.api.kserve.releases import Feature
 from ingressctl.api.observed_generation import get_generation

@@ -6,7 +6,7 @@ from collections.abc import Collection, Iterator, Mapping
 
 from ingressctl.api.formats.mappings import omit_keys
 from ingressctl.api.kserve import rollouts
-from ingressctl.api.kserve.configmaps import NAME, ConfigError
+from ingressctl.api.kserve.config.configmaps import NAME, ConfigError
 from ingressctl.api.kserve.inferenceservices import FRAMEWORKS, InferenceService
 from ingressctl.api.kserve.releases import Feature
 from ingressctl.api.records import replace

@@ -7,9 +7,10 @@ webhook. So the edit is to the stored progress, and the controller then moves th
 from __future__ import annotations
 
 from ingressctl.api.formats.mappings import get_mapping, get_text
-from ingressctl.api.kserve import model_records, rollout_pins, rollouts
+from ingressctl.api.kserve import model_records, rollouts
 from ingressctl.api.kserve.inferenceservices import InferenceService
 from ingressctl.api.kserve.model_records import ModelRecord
+from ingressctl.api.kserve.pins import rollout_pins
 from ingressctl.api.kserve.rollout_waits import Reason
 from ingressctl.api.kserve.rollouts import Progress
 from ingressctl.api.records import replace

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 
-from ingressctl.api.kserve import configmaps
+from ingressctl.api.kserve.config import configmaps
 from ingressctl.api.kserve.inferenceservices import KIND, FieldTypeError, InferenceService
 from ingressctl.api.kserve.recorded_mode import read_mode
 from ingressctl.api.refs import Raw, Ref

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
-from ingressctl.api.kserve import configmaps
+from ingressctl.api.kserve.config import configmaps
 from ingressctl.api.refs import Raw, Ref, get_manifest, ref_of
 from ingressctl.core.deferred import DeferredModule
 from ingressctl.core.kinds import CONFIG_MAP

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from urllib.parse import urlsplit
 
-from ingressctl.api.kserve import configmaps
+from ingressctl.api.kserve.config import configmaps
 from ingressctl.api.kserve.recorded_mode import read_mode
 from ingressctl.api.refs import Raw, kind_of
 from ingressctl.api.schemas import statuses

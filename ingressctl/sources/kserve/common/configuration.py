@@ -11,8 +11,8 @@ from collections.abc import Mapping
 from functools import cache
 
 from ingressctl.api import dns
-from ingressctl.api.kserve import config_checks, configmaps, known_settings
-from ingressctl.api.kserve.config_checks import InvalidKey
+from ingressctl.api.kserve.config import config_checks, configmaps, known_settings
+from ingressctl.api.kserve.config.config_checks import InvalidKey
 from ingressctl.api.kserve.releases import Feature
 from ingressctl.api.refs import Ref
 from ingressctl.api.switches import Switch

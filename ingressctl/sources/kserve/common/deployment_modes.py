@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ingressctl.api.kserve import configmaps
+from ingressctl.api.kserve.config import configmaps
 from ingressctl.api.kserve.inferenceservices import MODE_ANNOTATION
 from ingressctl.api.refs import Raw, annotations_of, ref_of
 from ingressctl.api.switches import Switch

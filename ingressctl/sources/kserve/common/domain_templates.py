@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 
 from ingressctl.api import dns
-from ingressctl.api.kserve.configmaps import IngressConfig
+from ingressctl.api.kserve.config.configmaps import IngressConfig
 from ingressctl.api.switches import Switch
 from ingressctl.core import naming
 from ingressctl.core.model import Host

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from ingressctl.api.kserve.configmaps import IngressConfig
+from ingressctl.api.kserve.config.configmaps import IngressConfig
 from ingressctl.api.kserve.inferenceservices import GATEWAYS_ANNOTATION
 from ingressctl.api.refs import Raw, Ref, format_annotation_path, ref_of
 from ingressctl.core.model import GatewayRef

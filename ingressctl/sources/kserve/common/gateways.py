@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from ingressctl.api import gateway_features
-from ingressctl.api.kserve.configmaps import IngressConfig
+from ingressctl.api.kserve.config.configmaps import IngressConfig
 from ingressctl.core.provider import Traits
 from ingressctl.core.source.gateway_choice import select_gateways as select_gateways  # noqa: PLC0414
 

@@ -6,7 +6,7 @@ annotations take precedence. TLS_ANNOTATION overrides the Secret, and "" disable
 
 from __future__ import annotations
 
-from ingressctl.api.kserve.configmaps import IngressConfig
+from ingressctl.api.kserve.config.configmaps import IngressConfig
 from ingressctl.api.kserve.inferenceservices import TLS_ANNOTATION
 from ingressctl.api.records import replace
 from ingressctl.core.model import Route, Tls

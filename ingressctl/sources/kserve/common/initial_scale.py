@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import re
 
-from ingressctl.api.kserve import configmaps
+from ingressctl.api.kserve.config import configmaps
 from ingressctl.api.refs import Ref
 from ingressctl.api.switches import Switch
 from ingressctl.core.snapshot import Reader

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from functools import partial
 
-from ingressctl.api.kserve.configmaps import ConfigError
+from ingressctl.api.kserve.config.configmaps import ConfigError
 from ingressctl.api.refs import Owner, ref_of
 from ingressctl.core.kinds import SERVICE
 from ingressctl.core.model import NO_TIMEOUT, Host, HostGroup, Route, Rule

@@ -7,7 +7,7 @@ pipeline repeats the reconcile with `Reader.additional_provider` set, and keeps 
 from __future__ import annotations
 
 from ingressctl.api.knative import ingresses
-from ingressctl.api.kserve.configmaps import IngressConfig
+from ingressctl.api.kserve.config.configmaps import IngressConfig
 from ingressctl.api.refs import Ref
 from ingressctl.core.kinds import KNATIVE_INGRESS, SERVICE
 from ingressctl.core.model import External

@@ -9,8 +9,8 @@ from collections.abc import Mapping
 
 from ingressctl.api import dns
 from ingressctl.api.annotations import keys
-from ingressctl.api.kserve import cors
-from ingressctl.api.kserve.configmaps import IngressConfig
+from ingressctl.api.kserve.config import cors
+from ingressctl.api.kserve.config.configmaps import IngressConfig
 from ingressctl.api.kserve.inferenceservices import TLS_ANNOTATION
 from ingressctl.api.records import replace
 from ingressctl.core.matching.cors import build_policy

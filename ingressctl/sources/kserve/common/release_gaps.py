@@ -7,9 +7,10 @@ from copy import copy
 from typing import Any
 
 from ingressctl.api.formats.mappings import get_mapping, list_items
-from ingressctl.api.kserve import configmaps, inferenceservices, releases
+from ingressctl.api.kserve import inferenceservices, releases
+from ingressctl.api.kserve.config import configmaps
+from ingressctl.api.kserve.config.known_settings import LATER_FIELDS
 from ingressctl.api.kserve.inferenceservices import MODE_ANNOTATION, STOP_ANNOTATION, WORKERS_PATH
-from ingressctl.api.kserve.known_settings import LATER_FIELDS
 from ingressctl.api.kserve.releases import Feature
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, annotations_of, format_annotation_path, kind_of, ref_of

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from ingressctl.api.kserve.configmaps import IngressConfig
+from ingressctl.api.kserve.config.configmaps import IngressConfig
 from ingressctl.api.kserve.inferenceservices import (
     CLUSTER_LOCAL,
     KNATIVE_VISIBILITY,

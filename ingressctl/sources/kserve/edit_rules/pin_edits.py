@@ -5,8 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ingressctl.api.formats.mappings import get_mapping
-from ingressctl.api.kserve import model_records, rollout_holds, rollout_pins, rollouts
+from ingressctl.api.kserve import model_records, rollout_holds, rollouts
 from ingressctl.api.kserve.inferenceservices import STOP_ANNOTATION
+from ingressctl.api.kserve.pins import rollout_pins
 from ingressctl.api.refs import format_annotation_path
 from ingressctl.core.source.edit_harms import Harm, Severity
 from ingressctl.sources.kserve.edit_rules.plan_edits import report

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ingressctl.api.kserve import configmaps
+from ingressctl.api.kserve.config import configmaps
 from ingressctl.api.kserve.releases import Feature
 from ingressctl.api.kserve.rollouts import PLAN_ANNOTATION, PLAN_PATH
 from ingressctl.core.results.outcome import Finding

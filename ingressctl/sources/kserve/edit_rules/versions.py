@@ -5,7 +5,7 @@ from __future__ import annotations
 from datetime import UTC, datetime
 
 from ingressctl.api.kserve import rollouts
-from ingressctl.api.kserve.configmaps import ConfigError
+from ingressctl.api.kserve.config.configmaps import ConfigError
 from ingressctl.api.kserve.inferenceservices import FieldTypeError, InferenceService
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref

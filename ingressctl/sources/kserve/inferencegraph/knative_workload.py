@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 from ingressctl.api.formats.mappings import omit_keys
-from ingressctl.api.kserve.configmaps import ConfigError
+from ingressctl.api.kserve.config.configmaps import ConfigError
 from ingressctl.api.kserve.inferenceservices import CLUSTER_LOCAL, KNATIVE_VISIBILITY
 from ingressctl.api.kserve.releases import Feature
 from ingressctl.api.refs import Raw

@@ -9,7 +9,7 @@ from typing import Any
 
 from ingressctl.api import limits
 from ingressctl.api.admission import FieldError
-from ingressctl.api.kserve import configmaps
+from ingressctl.api.kserve.config import configmaps
 from ingressctl.api.kserve.inferenceservices import FieldTypeError
 from ingressctl.api.observed_generation import is_observed
 from ingressctl.api.records import replace

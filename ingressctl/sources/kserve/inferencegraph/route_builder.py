@@ -9,7 +9,7 @@ from __future__ import annotations
 
 from ingressctl.api import dns
 from ingressctl.api.formats.go import durations
-from ingressctl.api.kserve.configmaps import IngressConfig
+from ingressctl.api.kserve.config.configmaps import IngressConfig
 from ingressctl.api.refs import Ref
 from ingressctl.api.switches import Switch
 from ingressctl.core.model import (

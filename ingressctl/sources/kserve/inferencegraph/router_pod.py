@@ -11,7 +11,7 @@ from ingressctl.api.calls import GRAPH_FILE, GRAPH_FLAG
 from ingressctl.api.containers import HEADERS_VARIABLE
 from ingressctl.api.formats import quantities
 from ingressctl.api.formats.mappings import get_mapping, omit_empty
-from ingressctl.api.kserve.configmaps import RouterConfig
+from ingressctl.api.kserve.config.configmaps import RouterConfig
 from ingressctl.api.refs import Raw
 from ingressctl.api.switches import Switch
 from ingressctl.core.kinds import CONFIG_MAP

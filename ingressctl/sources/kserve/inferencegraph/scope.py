@@ -8,7 +8,7 @@ from typing import Any
 
 from ingressctl.api.formats.mappings import omit_empty
 from ingressctl.api.kserve import route_labels
-from ingressctl.api.kserve.configmaps import IngressConfig, RouterConfig
+from ingressctl.api.kserve.config.configmaps import IngressConfig, RouterConfig
 from ingressctl.api.kserve.inferencegraphs import Spec
 from ingressctl.api.refs import Ref
 from ingressctl.api.switches import Switch

@@ -15,7 +15,7 @@ from datetime import datetime
 from ingressctl.api import backups
 from ingressctl.api.formats.mappings import get_mapping, get_text
 from ingressctl.api.formats.merge_patch import apply_merge_patch
-from ingressctl.api.kserve.configmaps import ConfigError
+from ingressctl.api.kserve.config.configmaps import ConfigError
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, annotations_of, owner_of, ref_of
 from ingressctl.api.schemas import statuses

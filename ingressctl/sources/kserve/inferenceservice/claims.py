@@ -11,8 +11,8 @@ from functools import partial
 
 from ingressctl.api import limits
 from ingressctl.api.formats.mappings import get_text
-from ingressctl.api.kserve import configmaps
-from ingressctl.api.kserve.configmaps import IngressConfig
+from ingressctl.api.kserve.config import configmaps
+from ingressctl.api.kserve.config.configmaps import IngressConfig
 from ingressctl.api.kserve.inferenceservices import FieldTypeError, InferenceService
 from ingressctl.api.model_host import lists_models
 from ingressctl.api.refs import Raw

@@ -9,7 +9,8 @@ from __future__ import annotations
 from datetime import datetime
 from typing import TYPE_CHECKING
 
-from ingressctl.api.kserve import configmaps, kserve_controller, rollouts
+from ingressctl.api.kserve import kserve_controller, rollouts
+from ingressctl.api.kserve.config import configmaps
 from ingressctl.api.kserve.inferenceservices import FieldTypeError, InferenceService
 from ingressctl.api.kserve.releases import Feature
 from ingressctl.api.records import replace

@@ -7,7 +7,7 @@ from dataclasses import dataclass, field
 from typing import Any
 from urllib.parse import urlsplit, urlunsplit
 
-from ingressctl.api.kserve.configmaps import IngressConfig
+from ingressctl.api.kserve.config.configmaps import IngressConfig
 from ingressctl.api.kserve.inferenceservices import DEFAULT_TAG_HEADER, Canary, InferenceService
 from ingressctl.api.kserve.rollout_sizes import Scale
 from ingressctl.api.records import replace

@@ -6,7 +6,7 @@ from collections.abc import Mapping
 from datetime import datetime
 from typing import Any
 
-from ingressctl.api.kserve.configmaps import IngressConfig
+from ingressctl.api.kserve.config.configmaps import IngressConfig
 from ingressctl.api.kserve.inferenceservices import InferenceService
 from ingressctl.api.refs import Kind, Raw, Ref
 from ingressctl.core.kinds import CONFIG_MAP, DEPLOYMENT

@@ -10,7 +10,7 @@ from collections.abc import Iterator
 
 from ingressctl.api import admission
 from ingressctl.api.admission import FieldError, canaries, modes, size
-from ingressctl.api.kserve import configmaps
+from ingressctl.api.kserve.config import configmaps
 from ingressctl.api.kserve.inferenceservices import FRAMEWORKS, MODE_ANNOTATION, InferenceService
 from ingressctl.api.kserve.releases import Feature, Features
 from ingressctl.api.refs import Raw

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from contextlib import suppress
 
-from ingressctl.api.kserve.configmaps import ConfigError
+from ingressctl.api.kserve.config.configmaps import ConfigError
 from ingressctl.api.kserve.inferenceservices import LEGACY_SUFFIX, InferenceService
 from ingressctl.api.kserve.releases import Feature
 from ingressctl.api.refs import Raw, Ref

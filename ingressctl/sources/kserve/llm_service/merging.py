@@ -8,7 +8,8 @@ from typing import Any
 
 from ingressctl.api.formats.go.gotemplate import Value as TemplateValue
 from ingressctl.api.formats.mappings import get_mapping, get_text, list_items
-from ingressctl.api.kserve import configmaps, llm_services
+from ingressctl.api.kserve import llm_services
+from ingressctl.api.kserve.config import configmaps
 from ingressctl.api.refs import Raw, Ref, annotations_of, labels_of, ref_of
 from ingressctl.core.kinds import LLM_CONFIG
 from ingressctl.core.missing_objects import presence

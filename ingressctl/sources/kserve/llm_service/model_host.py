@@ -13,7 +13,8 @@ from datetime import datetime
 
 from ingressctl.api import model_host as api
 from ingressctl.api.formats.mappings import get_mapping, list_items, omit_keys
-from ingressctl.api.kserve import configmaps, llm_services
+from ingressctl.api.kserve import llm_services
+from ingressctl.api.kserve.config import configmaps
 from ingressctl.api.refs import Raw, Ref, controller_ref, is_terminating, owner_of, ref_of
 from ingressctl.core.kinds import HTTP_ROUTE
 from ingressctl.core.model import (

@@ -7,8 +7,14 @@ import json
 from collections.abc import Mapping
 from typing import Any
 
-from ingressctl.api.kserve import configmaps, inferenceservices
-from ingressctl.api.kserve.pod_config import AgentConfig, BatcherConfig, LoggerConfig, LogStorage
+from ingressctl.api.kserve import inferenceservices
+from ingressctl.api.kserve.config import configmaps
+from ingressctl.api.kserve.config.pod_config import (
+    AgentConfig,
+    BatcherConfig,
+    LoggerConfig,
+    LogStorage,
+)
 from ingressctl.api.refs import Raw, Ref, labels_of
 from ingressctl.api.switches import Switch
 from ingressctl.core.kinds import CONFIG_MAP

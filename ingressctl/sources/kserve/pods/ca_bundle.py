@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import posixpath
 
-from ingressctl.api.kserve import pod_config
+from ingressctl.api.kserve.config import pod_config
 from ingressctl.api.refs import Raw, Ref, controller_of
 from ingressctl.core.kinds import CONFIG_MAP
 from ingressctl.sources.kserve.pods import credentials, editing

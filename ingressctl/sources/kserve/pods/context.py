@@ -5,7 +5,7 @@ from __future__ import annotations
 import base64
 from collections.abc import Iterable, Mapping
 
-from ingressctl.api.kserve import pod_config
+from ingressctl.api.kserve.config import pod_config
 from ingressctl.api.records import Record
 from ingressctl.api.refs import Kind, Raw, Ref
 from ingressctl.core.snapshot import Reader

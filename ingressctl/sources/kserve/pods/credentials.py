@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 
-from ingressctl.api.kserve.pod_config import CredentialsConfig, S3Config
+from ingressctl.api.kserve.config.pod_config import CredentialsConfig, S3Config
 from ingressctl.api.refs import Kind, Raw, annotations_of
 from ingressctl.core.kinds import SECRET
 from ingressctl.sources.kserve.pods import editing

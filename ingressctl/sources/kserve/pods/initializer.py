@@ -5,7 +5,7 @@ from __future__ import annotations
 import copy
 from collections.abc import Iterable
 
-from ingressctl.api.kserve.pod_config import StorageInitializerConfig
+from ingressctl.api.kserve.config.pod_config import StorageInitializerConfig
 from ingressctl.api.refs import Raw
 from ingressctl.sources.kserve.pods import (
     ca_bundle,

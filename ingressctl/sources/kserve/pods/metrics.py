@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from ingressctl.api.kserve.pod_config import MetricsConfig
+from ingressctl.api.kserve.config.pod_config import MetricsConfig
 from ingressctl.api.refs import Raw
 from ingressctl.api.switches import Switch
 from ingressctl.sources.kserve.pods import editing, names

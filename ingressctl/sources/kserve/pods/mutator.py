@@ -6,8 +6,8 @@ from collections.abc import Mapping
 
 import orjson
 
-from ingressctl.api.kserve import pod_config
-from ingressctl.api.kserve.configmaps import ConfigError
+from ingressctl.api.kserve.config import pod_config
+from ingressctl.api.kserve.config.configmaps import ConfigError
 from ingressctl.api.refs import Raw, annotations_of, labels_of, ref_of
 from ingressctl.api.switches import Switch
 from ingressctl.core.settings import Settings

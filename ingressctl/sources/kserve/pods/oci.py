@@ -10,7 +10,7 @@ import posixpath
 import re
 import shlex
 
-from ingressctl.api.kserve.pod_config import StorageInitializerConfig
+from ingressctl.api.kserve.config.pod_config import StorageInitializerConfig
 from ingressctl.api.switches import Switch
 from ingressctl.sources.kserve.pods import ca_bundle, editing, initializer, names
 from ingressctl.sources.kserve.pods.context import PodContext, PodError

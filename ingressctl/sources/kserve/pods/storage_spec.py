@@ -6,7 +6,7 @@ from collections.abc import Mapping
 
 import orjson
 
-from ingressctl.api.kserve.pod_config import CredentialsConfig
+from ingressctl.api.kserve.config.pod_config import CredentialsConfig
 from ingressctl.core.kinds import SECRET
 from ingressctl.sources.kserve.pods import credentials, editing
 from ingressctl.sources.kserve.pods.context import PodContext, PodError, decode_secret

@@ -12,8 +12,9 @@ plan that is removed in any other state takes the record with it.
 
 from __future__ import annotations
 
-from ingressctl.api.kserve import rollout_pins, rollouts
+from ingressctl.api.kserve import rollouts
 from ingressctl.api.kserve.model_records import ModelRecord
+from ingressctl.api.kserve.pins import rollout_pins
 from ingressctl.api.kserve.rollouts import Progress
 from ingressctl.api.records import replace
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope

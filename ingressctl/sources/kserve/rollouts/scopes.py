@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from ingressctl.api.kserve import rollouts
-from ingressctl.api.kserve.configmaps import ConfigError
+from ingressctl.api.kserve.config.configmaps import ConfigError
 from ingressctl.api.kserve.inferenceservices import LEGACY_SUFFIX, FieldTypeError, InferenceService
 from ingressctl.api.refs import Raw, Ref, labels_of
 from ingressctl.core.kinds import KNATIVE_SERVICE

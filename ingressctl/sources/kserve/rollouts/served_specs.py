@@ -9,7 +9,8 @@ from __future__ import annotations
 import msgspec
 
 from ingressctl.api.formats.mappings import get_mapping, get_text
-from ingressctl.api.kserve import rollouts, route_pins
+from ingressctl.api.kserve import rollouts
+from ingressctl.api.kserve.pins import route_pins
 from ingressctl.api.observed_generation import is_observed
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, is_terminating

@@ -6,8 +6,9 @@ The stored progress is only as recent as the controller.
 from __future__ import annotations
 
 from ingressctl.api.formats.mappings import get_mapping, get_text, list_items
-from ingressctl.api.kserve import rollout_pins, rollouts, route_pins
+from ingressctl.api.kserve import rollouts
 from ingressctl.api.kserve.inferenceservices import PREVIOUS_TAG
+from ingressctl.api.kserve.pins import rollout_pins, route_pins
 from ingressctl.api.kserve.rollouts import Progress
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, uid_of

@@ -6,8 +6,8 @@ autoscaler has seen it, the service keeps an idle progress, which makes the cont
 
 from __future__ import annotations
 
-from ingressctl.api.kserve import route_pins
 from ingressctl.api.kserve.inferenceservices import COMPONENTS
+from ingressctl.api.kserve.pins import route_pins
 from ingressctl.api.kserve.rollout_sizes import STOPPED
 from ingressctl.api.kserve.rollouts import Progress, read_progress
 from ingressctl.api.records import replace

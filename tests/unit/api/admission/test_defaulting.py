@@ -8,7 +8,7 @@ from typing import Any
 import pytest
 from hypothesis import given
 
-from ingressctl.api.kserve import configmaps
+from ingressctl.api.kserve.config import configmaps
 from ingressctl.api.kserve.inferenceservices import MODE_ANNOTATION
 from ingressctl.core.compat.differences import BETTER, KSERVE, Compat
 from tests.unit.api.admission import builders

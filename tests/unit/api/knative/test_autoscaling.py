@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from ingressctl.api.knative import autoscaler_config, autoscaling
-from ingressctl.api.kserve.configmaps import ConfigError
+from ingressctl.api.kserve.config.configmaps import ConfigError
 
 
 def prefixed(values):

@@ -2,8 +2,9 @@
 
 import pytest
 
-from ingressctl.api.kserve import rollout_pins, rollouts
+from ingressctl.api.kserve import rollouts
 from ingressctl.api.kserve.model_records import ModelRecord, Rejection
+from ingressctl.api.kserve.pins import rollout_pins
 from ingressctl.api.kserve.rollouts import Comparison, Observed, Progress
 from ingressctl.api.records import replace
 

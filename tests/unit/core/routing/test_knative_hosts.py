@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from ingressctl.api.kserve.configmaps import ConfigError
+from ingressctl.api.kserve.config.configmaps import ConfigError
 from ingressctl.core import naming
 from ingressctl.core.routing import knative_hosts
 from ingressctl.core.settings import Settings

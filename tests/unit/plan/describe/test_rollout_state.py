@@ -3,7 +3,8 @@
 import pytest
 
 from ingressctl.api.kinds import KNATIVE_SERVICE, VIRTUAL_SERVICE
-from ingressctl.api.kserve import inferenceservices, route_pins
+from ingressctl.api.kserve import inferenceservices
+from ingressctl.api.kserve.pins import route_pins
 from ingressctl.api.refs import Ref
 from ingressctl.plan.describe import rollout_state
 from ingressctl.plan.describe.owner_chain import OwnerNode

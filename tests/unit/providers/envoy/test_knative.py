@@ -2,7 +2,7 @@
 
 import pytest
 
-from ingressctl.api.kserve.configmaps import ConfigError
+from ingressctl.api.kserve.config.configmaps import ConfigError
 from ingressctl.api.refs import Ref
 from ingressctl.core import findings
 from ingressctl.core.settings import Settings

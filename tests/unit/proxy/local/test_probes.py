@@ -2,7 +2,7 @@
 
 import pytest
 
-from ingressctl.api.kserve.configmaps import ConfigError
+from ingressctl.api.kserve.config.configmaps import ConfigError
 from ingressctl.core.model import Service
 from ingressctl.core.snapshot import Snapshot
 from ingressctl.proxy.local import probes, workloads

@@ -9,7 +9,7 @@ import pytest
 
 from ingressctl.api import model_host as api
 from ingressctl.api.annotations import validation
-from ingressctl.api.kserve import configmaps
+from ingressctl.api.kserve.config import configmaps
 from ingressctl.api.refs import ref_of
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Snapshot

@@ -4,7 +4,7 @@ import json
 
 import pytest
 
-from ingressctl.api.kserve import cors
+from ingressctl.api.kserve.config import cors
 from ingressctl.core.model import Cors
 from tests.builders import annotate
 from tests.unit.plan.checks.findings import found

@@ -4,8 +4,8 @@ import json
 
 import pytest
 
-from ingressctl.api.kserve import configmaps
-from ingressctl.api.kserve.tenants import TenantPolicy
+from ingressctl.api.kserve.config import configmaps
+from ingressctl.api.kserve.config.tenants import TenantPolicy
 from ingressctl.api.refs import annotations_of
 from tests.builders import annotate
 from tests.unit.plan.checks.findings import found

@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from contextlib import suppress
 
 from ingressctl.api.kserve import inferencegraphs, inferenceservices
-from ingressctl.api.kserve.configmaps import ConfigError
+from ingressctl.api.kserve.config.configmaps import ConfigError
 from ingressctl.api.refs import Raw, Ref, controller_ref
 from ingressctl.core.kinds import DOMAIN_MAPPING, KNATIVE_INGRESS, KNATIVE_ROUTE, KNATIVE_SERVICE
 from ingressctl.core.results.outcome import Finding

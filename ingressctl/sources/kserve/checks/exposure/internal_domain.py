@@ -7,7 +7,7 @@ status is used if there is one; otherwise it is computed from the ConfigMap.
 from __future__ import annotations
 
 from ingressctl.api.formats.mappings import get_text
-from ingressctl.api.kserve import configmaps
+from ingressctl.api.kserve.config import configmaps
 from ingressctl.api.kserve.inferenceservices import (
     InferenceService,
 )

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ingressctl.api.kserve import configmaps
+from ingressctl.api.kserve.config import configmaps
 from ingressctl.api.refs import annotations_of, format_annotation_path
 from ingressctl.core.passes import tenancy
 from ingressctl.core.results.outcome import Finding

@@ -6,7 +6,8 @@ from collections.abc import Iterator, Mapping
 from contextlib import suppress
 from typing import TYPE_CHECKING
 
-from ingressctl.api.kserve import configmaps, inferencegraphs
+from ingressctl.api.kserve import inferencegraphs
+from ingressctl.api.kserve.config import configmaps
 from ingressctl.api.kserve.inferenceservices import (
     CLUSTER_LOCAL,
     KNATIVE_VISIBILITY,

@@ -6,9 +6,10 @@ import re
 from collections.abc import Iterator
 
 from ingressctl.api.formats.mappings import get_mapping
-from ingressctl.api.kserve import config_checks, inferencegraphs
-from ingressctl.api.kserve.config_checks import ConfigNotice, InvalidKey
-from ingressctl.api.kserve.configmaps import IngressConfig
+from ingressctl.api.kserve import inferencegraphs
+from ingressctl.api.kserve.config import config_checks
+from ingressctl.api.kserve.config.config_checks import ConfigNotice, InvalidKey
+from ingressctl.api.kserve.config.configmaps import IngressConfig
 from ingressctl.api.kserve.releases import Feature
 from ingressctl.api.refs import Raw, Ref, annotations_of, ref_of
 from ingressctl.api.switches import Switch

@@ -7,7 +7,7 @@ from functools import partial
 
 from ingressctl.api.formats.mappings import list_items
 from ingressctl.api.knative import istio_config
-from ingressctl.api.kserve import configmaps
+from ingressctl.api.kserve.config import configmaps
 from ingressctl.api.kserve.inferenceservices import InferenceService
 from ingressctl.api.refs import INGRESS_CLASS_ANNOTATION, Ref, ref_of
 from ingressctl.api.switches import Switch

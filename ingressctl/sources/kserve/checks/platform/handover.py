@@ -4,8 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ingressctl.api.kserve import configmaps, inferencegraphs, inferenceservices
-from ingressctl.api.kserve.configmaps import IngressConfig
+from ingressctl.api.kserve import inferencegraphs, inferenceservices
+from ingressctl.api.kserve.config import configmaps
+from ingressctl.api.kserve.config.configmaps import IngressConfig
 from ingressctl.api.refs import Raw, Ref, uid_of
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader

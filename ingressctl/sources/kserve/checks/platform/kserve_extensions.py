@@ -5,7 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ingressctl.api.annotations import keys, registry
-from ingressctl.api.kserve import configmaps, inferencegraphs, known_settings
+from ingressctl.api.kserve import inferencegraphs
+from ingressctl.api.kserve.config import configmaps, known_settings
 from ingressctl.api.kserve.inferenceservices import GATEWAYS_ANNOTATION, TLS_ANNOTATION
 from ingressctl.api.kserve.rollouts import PLAN_ANNOTATION
 from ingressctl.api.refs import (

@@ -9,13 +9,8 @@ from collections.abc import Iterator
 from contextlib import suppress
 
 from ingressctl.api.formats.mappings import get_mapping, get_text
-from ingressctl.api.kserve import (
-    config_checks,
-    configmaps,
-    inferencegraphs,
-    inferenceservices,
-    known_settings,
-)
+from ingressctl.api.kserve import inferencegraphs, inferenceservices
+from ingressctl.api.kserve.config import config_checks, configmaps, known_settings
 from ingressctl.api.kserve.inferenceservices import InferenceService
 from ingressctl.api.kserve.releases import Feature
 from ingressctl.api.refs import Ref, format_annotation_path

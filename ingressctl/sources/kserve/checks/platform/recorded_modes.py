@@ -6,7 +6,7 @@ from collections.abc import Iterator
 
 from ingressctl.api.admission import modes, updates
 from ingressctl.api.formats.mappings import get_text
-from ingressctl.api.kserve import configmaps
+from ingressctl.api.kserve.config import configmaps
 from ingressctl.api.kserve.inferenceservices import MODE_ANNOTATION, InferenceService
 from ingressctl.api.kserve.releases import Feature
 from ingressctl.api.refs import format_annotation_path

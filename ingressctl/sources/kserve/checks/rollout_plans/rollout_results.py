@@ -7,7 +7,8 @@ from datetime import datetime, timedelta
 
 from ingressctl.api.formats.mappings import get_text
 from ingressctl.api.formats.timestamps import parse_timestamp
-from ingressctl.api.kserve import rollout_pins, rollouts
+from ingressctl.api.kserve import rollouts
+from ingressctl.api.kserve.pins import rollout_pins
 from ingressctl.api.kserve.rollout_waits import STABLE_DOWN, STABLE_LOST
 from ingressctl.api.kserve.rollouts import PLAN_PATH, Progress
 from ingressctl.api.refs import Raw

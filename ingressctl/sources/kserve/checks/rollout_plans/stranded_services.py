@@ -8,10 +8,11 @@ from collections.abc import Iterator
 
 from ingressctl.api.formats.mappings import get_mapping, get_text
 from ingressctl.api.knative import names
-from ingressctl.api.kserve import rollout_holds, rollouts, route_pins
+from ingressctl.api.kserve import rollout_holds, rollouts
 from ingressctl.api.kserve.inferenceservices import COMPONENTS, InferenceService
+from ingressctl.api.kserve.pins import route_pins
+from ingressctl.api.kserve.pins.rollout_pins import STABLE_FIELD
 from ingressctl.api.kserve.rollout_holds import PERCENT_FIELD
-from ingressctl.api.kserve.rollout_pins import STABLE_FIELD
 from ingressctl.api.refs import Ref, annotations_of, uid_of
 from ingressctl.core.kinds import DEPLOYMENT, KNATIVE_ROUTE, KNATIVE_SERVICE
 from ingressctl.core.results.outcome import Finding

@@ -9,12 +9,13 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 
 from ingressctl.api.formats.mappings import get_mapping
-from ingressctl.api.kserve import rollouts, route_pins
+from ingressctl.api.kserve import rollouts
 from ingressctl.api.kserve.inferenceservices import (
     TAG_ANNOTATION,
     InferenceService,
     is_tag_routing_requested,
 )
+from ingressctl.api.kserve.pins import route_pins
 from ingressctl.api.refs import Raw, Ref, uid_of
 from ingressctl.api.switches import Switch
 from ingressctl.api.traffic import FULL_PERCENT

@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from contextlib import suppress
 
 from ingressctl.api.kserve import inferencegraphs
-from ingressctl.api.kserve.configmaps import ConfigError
+from ingressctl.api.kserve.config.configmaps import ConfigError
 from ingressctl.api.kserve.inferenceservices import InferenceService, is_tag_routing_requested
 from ingressctl.api.refs import Raw, ref_of
 from ingressctl.core.results.outcome import Finding

@@ -8,7 +8,8 @@ from typing import NamedTuple
 from ingressctl.api.admission import FieldError
 from ingressctl.api.formats.mappings import list_items
 from ingressctl.api.knative import autoscaler_config, autoscaling, autoscaling_hints
-from ingressctl.api.kserve import configmaps, inferencegraphs
+from ingressctl.api.kserve import inferencegraphs
+from ingressctl.api.kserve.config import configmaps
 from ingressctl.api.kserve.inferenceservices import MODE_ANNOTATION, InferenceService
 from ingressctl.api.refs import Raw, Ref, annotations_of, uid_of
 from ingressctl.core.results.outcome import Finding

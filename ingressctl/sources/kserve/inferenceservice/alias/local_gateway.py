@@ -13,7 +13,7 @@ from functools import partial
 from ingressctl.api import dns
 from ingressctl.api.formats.mappings import get_list, get_mapping, get_text, list_items
 from ingressctl.api.kinds import ENVOY_GATEWAY_GROUP
-from ingressctl.api.kserve import configmaps
+from ingressctl.api.kserve.config import configmaps
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, kind_of, ref_of
 from ingressctl.core import naming

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from ingressctl.api import backups
 from ingressctl.api.formats.mappings import omit_empty
-from ingressctl.api.kserve import route_pins
+from ingressctl.api.kserve.pins import route_pins
 from ingressctl.api.refs import Ref
 from ingressctl.api.traffic import FULL_PERCENT
 from ingressctl.core import findings

@@ -11,7 +11,7 @@ from contextlib import suppress
 from ingressctl.api.annotations.tag_header import read_tag_header
 from ingressctl.api.formats.mappings import list_items
 from ingressctl.api.kserve import inferenceservices
-from ingressctl.api.kserve.configmaps import ConfigError
+from ingressctl.api.kserve.config.configmaps import ConfigError
 from ingressctl.api.kserve.inferenceservices import InferenceService
 from ingressctl.api.kserve.recorded_mode import read_mode
 from ingressctl.api.refs import Raw

@@ -14,8 +14,8 @@ from contextlib import suppress
 from functools import partial
 
 from ingressctl.api.formats.mappings import get_mapping, get_text, list_items
-from ingressctl.api.kserve import rollout_pins
 from ingressctl.api.kserve.inferenceservices import KNATIVE_TAGS, PREVIOUS_TAG
+from ingressctl.api.kserve.pins import rollout_pins
 from ingressctl.api.observed_generation import is_outdated
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref

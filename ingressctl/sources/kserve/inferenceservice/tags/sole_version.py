@@ -16,13 +16,14 @@ import msgspec
 
 from ingressctl.api.formats.mappings import get_mapping, get_text, list_items
 from ingressctl.api.formats.timestamps import format_timestamp, parse_timestamp
-from ingressctl.api.kserve import rollout_pins, rollouts
+from ingressctl.api.kserve import rollouts
 from ingressctl.api.kserve.inferenceservices import (
     LATEST_TAG,
     PREVIOUS_TAG,
     STABLE_TAG,
     InferenceService,
 )
+from ingressctl.api.kserve.pins import rollout_pins
 from ingressctl.api.refs import Raw
 from ingressctl.api.traffic import FULL_PERCENT
 from ingressctl.core import control_annotations, waits

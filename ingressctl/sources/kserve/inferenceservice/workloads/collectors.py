@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from ingressctl.api.kserve import configmaps
+from ingressctl.api.kserve.config import configmaps
 from ingressctl.api.refs import Raw
 from ingressctl.core.kinds import COLLECTOR
 from ingressctl.core.snapshot import Reader

@@ -11,13 +11,13 @@ from typing import Any
 
 from ingressctl.api import dns
 from ingressctl.api.formats.mappings import get_mapping, list_items, omit_keys
-from ingressctl.api.kserve import route_pins
 from ingressctl.api.kserve.inferenceservices import (
     PREVIOUS_TAG,
     TAG_ANNOTATION,
     InferenceService,
     is_latest_tag_requested,
 )
+from ingressctl.api.kserve.pins import route_pins
 from ingressctl.api.observed_generation import is_outdated
 from ingressctl.api.refs import Raw
 from ingressctl.api.switches import Switch

@@ -15,7 +15,7 @@ from collections.abc import Iterator
 
 from ingressctl.api.formats.mappings import get_mapping, get_text, list_items
 from ingressctl.api.knative import ingresses
-from ingressctl.api.kserve import route_pins
+from ingressctl.api.kserve.pins import route_pins
 from ingressctl.api.observed_generation import is_observed
 from ingressctl.api.refs import Raw, ref_of, version_of
 from ingressctl.api.traffic import FULL_PERCENT

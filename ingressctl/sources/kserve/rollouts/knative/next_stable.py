@@ -10,7 +10,8 @@ and asks for no more, as in an exchange.
 
 from __future__ import annotations
 
-from ingressctl.api.kserve import rollouts, route_pins
+from ingressctl.api.kserve import rollouts
+from ingressctl.api.kserve.pins import route_pins
 from ingressctl.api.kserve.rollout_waits import Reason, Wait
 from ingressctl.api.kserve.rollouts import Progress, RolloutState
 from ingressctl.api.records import replace

@@ -11,11 +11,11 @@ from collections.abc import Collection, Iterable, Iterator, Sequence
 
 from ingressctl.api.formats.mappings import get_text
 from ingressctl.api.knative import keys
-from ingressctl.api.kserve import route_pins
+from ingressctl.api.kserve.pins import route_pins
+from ingressctl.api.kserve.pins.route_pins import Target
 from ingressctl.api.kserve.rollout_sizes import STOPPED, Scale
 from ingressctl.api.kserve.rollout_waits import Reason, Wait
 from ingressctl.api.kserve.rollouts import Progress
-from ingressctl.api.kserve.route_pins import Target
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, labels_of
 from ingressctl.api.traffic import FULL_PERCENT

@@ -13,10 +13,10 @@ from collections import Counter
 from collections.abc import Collection, Iterable
 
 from ingressctl.api.knative import ingresses
-from ingressctl.api.kserve import route_pins
+from ingressctl.api.kserve.pins import route_pins
+from ingressctl.api.kserve.pins.route_pins import Target
 from ingressctl.api.kserve.rollout_waits import Reason, Wait
 from ingressctl.api.kserve.rollouts import RolloutState
-from ingressctl.api.kserve.route_pins import Target
 from ingressctl.api.observed_generation import is_observed
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw

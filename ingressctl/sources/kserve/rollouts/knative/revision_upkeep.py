@@ -23,7 +23,7 @@ from ingressctl.api.knative.autoscaler_config import KPA, AutoscalerConfig
 from ingressctl.api.knative.autoscaling import Annotations
 from ingressctl.api.knative.names import build_deployment_name
 from ingressctl.api.knative.revision_overrides import CLASS, MAX_SCALE, MIN_SCALE, ORIGINALS, PARKED
-from ingressctl.api.kserve.configmaps import ConfigError
+from ingressctl.api.kserve.config.configmaps import ConfigError
 from ingressctl.api.kserve.rollout_sizes import STOPPED, Scale
 from ingressctl.api.refs import Raw, Ref, annotations_of, is_terminating, labels_of, ref_of
 from ingressctl.core.kinds import CONFIG_MAP, DEPLOYMENT, KNATIVE_REVISION, POD

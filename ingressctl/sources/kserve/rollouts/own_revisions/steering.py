@@ -11,13 +11,13 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from ingressctl.api.formats.mappings import get_mapping, get_text
-from ingressctl.api.kserve import route_pins
 from ingressctl.api.kserve.inferenceservices import PREVIOUS_TAG
-from ingressctl.api.kserve.rollout_pins import PREVIOUS_FIELD, STABLE_FIELD
+from ingressctl.api.kserve.pins import route_pins
+from ingressctl.api.kserve.pins.rollout_pins import PREVIOUS_FIELD, STABLE_FIELD
+from ingressctl.api.kserve.pins.route_pins import Target
 from ingressctl.api.kserve.rollout_plans import Plan
 from ingressctl.api.kserve.rollout_waits import Wait
 from ingressctl.api.kserve.rollouts import Progress
-from ingressctl.api.kserve.route_pins import Target
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw
 from ingressctl.api.traffic import FULL_PERCENT

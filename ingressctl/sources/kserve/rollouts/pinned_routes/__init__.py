@@ -5,8 +5,8 @@ KServe asks Knative to send all traffic to the latest revision. The controller o
 
 1. The controller writes the Route's traffic, with revisions by name only. A new revision therefore
    gets nothing, whatever created it.
-2. A webhook keeps that traffic for every other writer (`api.kserve.route_pins`). Knative accepts
-   the result, and reports the real split to KServe.
+2. A webhook keeps that traffic for every other writer (`api.kserve.pins.route_pins`). Knative
+   accepts the result, and reports the real split to KServe.
 3. The service's spec and KServe's status fields are written only to end a pin, or a hold.
 
 `revisions` observes, `history` and `phase` decide, and `pinning` writes. `admission` refuses the

@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
-from ingressctl.api.kserve import model_records, rollout_holds, rollout_pins, route_pins
+from ingressctl.api.kserve import model_records, rollout_holds
 from ingressctl.api.kserve.inferenceservices import PREVIOUS_TAG
 from ingressctl.api.kserve.model_records import ModelRecord
+from ingressctl.api.kserve.pins import rollout_pins, route_pins
 from ingressctl.api.kserve.rollout_plans import Plan
 from ingressctl.api.kserve.rollouts import Observed, Progress
 from ingressctl.api.records import replace

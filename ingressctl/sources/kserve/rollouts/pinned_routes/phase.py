@@ -9,9 +9,10 @@ from collections.abc import Iterator, Mapping, Sequence
 from datetime import datetime
 
 from ingressctl.api.formats.mappings import get_text
-from ingressctl.api.kserve import rollout_plans, rollouts, route_pins
-from ingressctl.api.kserve.configmaps import ConfigError
+from ingressctl.api.kserve import rollout_plans, rollouts
+from ingressctl.api.kserve.config.configmaps import ConfigError
 from ingressctl.api.kserve.inferenceservices import COMPONENTS
+from ingressctl.api.kserve.pins import route_pins
 from ingressctl.api.kserve.rollout_plans import Plan
 from ingressctl.api.kserve.rollouts import Observed, Pin, Progress, RolloutState
 from ingressctl.api.records import replace

@@ -5,10 +5,11 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable, Iterator
 
 from ingressctl.api.formats.mappings import get_text
-from ingressctl.api.kserve import rollout_holds, rollout_pins, rollouts, route_pins
+from ingressctl.api.kserve import rollout_holds, rollouts
 from ingressctl.api.kserve.inferenceservices import PREVIOUS_TAG
+from ingressctl.api.kserve.pins import rollout_pins, route_pins
+from ingressctl.api.kserve.pins.route_pins import Target
 from ingressctl.api.kserve.rollouts import Progress
-from ingressctl.api.kserve.route_pins import Target
 from ingressctl.api.refs import Raw, ref_of, version_of
 from ingressctl.api.traffic import FULL_PERCENT
 from ingressctl.core.results.outcome import Patch

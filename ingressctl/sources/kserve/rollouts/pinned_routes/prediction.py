@@ -17,8 +17,9 @@ from collections.abc import Iterable
 from datetime import datetime
 
 from ingressctl.api.formats.mappings import get_mapping, omit_keys
-from ingressctl.api.kserve import inferenceservices, rollout_holds, rollout_pins, rollouts
+from ingressctl.api.kserve import inferenceservices, rollout_holds, rollouts
 from ingressctl.api.kserve.model_records import ModelRecord
+from ingressctl.api.kserve.pins import rollout_pins
 from ingressctl.api.kserve.rollout_plans import Plan
 from ingressctl.api.kserve.rollout_waits import Reason
 from ingressctl.api.kserve.rollouts import Observed, Pin, Progress, RolloutState

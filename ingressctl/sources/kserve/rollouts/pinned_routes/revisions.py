@@ -10,8 +10,9 @@ from datetime import datetime
 from functools import cache
 
 from ingressctl.api.formats.mappings import get_mapping, get_text
-from ingressctl.api.kserve import pod_texts, rollout_holds, rollout_pins, route_pins
-from ingressctl.api.kserve.configmaps import ConfigError
+from ingressctl.api.kserve import pod_texts, rollout_holds
+from ingressctl.api.kserve.config.configmaps import ConfigError
+from ingressctl.api.kserve.pins import rollout_pins, route_pins
 from ingressctl.api.kserve.rollouts import Pin
 from ingressctl.api.observed_generation import get_generation, is_observed
 from ingressctl.api.records import replace

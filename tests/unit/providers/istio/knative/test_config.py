@@ -2,7 +2,7 @@
 
 import pytest
 
-from ingressctl.api.kserve.configmaps import ConfigError
+from ingressctl.api.kserve.config.configmaps import ConfigError
 from ingressctl.core.settings import Settings
 from ingressctl.providers.istio.knative import config
 from tests.unit.providers.istio.knative.builders import LOCAL, PUBLIC

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from ingressctl.api.kserve import config_checks
+from ingressctl.api.kserve.config import config_checks
 from ingressctl.api.refs import Ref, ref_of
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Snapshot

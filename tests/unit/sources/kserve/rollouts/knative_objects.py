@@ -4,7 +4,8 @@ import copy
 
 from ingressctl.api.formats.merge_patch import apply_merge_patch
 from ingressctl.api.knative import keys
-from ingressctl.api.kserve import model_records, rollouts, route_pins
+from ingressctl.api.kserve import model_records, rollouts
+from ingressctl.api.kserve.pins import route_pins
 from ingressctl.api.records import replace
 from ingressctl.api.refs import ref_of
 from ingressctl.core.settings import Settings

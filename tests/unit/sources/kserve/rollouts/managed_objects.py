@@ -1,7 +1,7 @@
 """A planned service whose workloads ingressctl writes. They are ready as soon as they exist."""
 
 from ingressctl.api.knative import keys
-from ingressctl.api.kserve import route_pins
+from ingressctl.api.kserve.pins import route_pins
 from ingressctl.sources.kserve.inferenceservice.reconcile import reconcile
 from ingressctl.sources.kserve.pods import names
 from tests.unit.sources.kserve.inferenceservice import builders

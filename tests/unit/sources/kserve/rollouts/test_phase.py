@@ -2,8 +2,8 @@
 
 import pytest
 
-from ingressctl.api.kserve import rollout_pins
 from ingressctl.api.kserve.inferenceservices import STOP_ANNOTATION
+from ingressctl.api.kserve.pins import rollout_pins
 from ingressctl.api.kserve.rollouts import PLAN_ANNOTATION
 from ingressctl.api.records import replace
 from ingressctl.core import backend_metrics

@@ -3,7 +3,7 @@
 import pytest
 
 from ingressctl.api.kserve import rollouts
-from ingressctl.api.kserve.rollout_pins import STABLE_FIELD
+from ingressctl.api.kserve.pins.rollout_pins import STABLE_FIELD
 from ingressctl.api.kserve.rollouts import Observed
 from ingressctl.api.records import replace
 from ingressctl.sources.kserve.rollouts import served_state

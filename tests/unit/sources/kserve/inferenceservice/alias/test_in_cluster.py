@@ -5,7 +5,7 @@ import shlex
 
 import pytest
 
-from ingressctl.api.kserve.configmaps import KSERVE_DEFAULTS
+from ingressctl.api.kserve.config.configmaps import KSERVE_DEFAULTS
 from ingressctl.api.refs import Ref, ref_of
 from ingressctl.core.missing_objects.namespace_selectors import NAME_LABEL
 from ingressctl.plan.preview import redaction

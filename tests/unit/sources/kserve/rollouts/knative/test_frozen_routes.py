@@ -3,8 +3,8 @@
 import pytest
 
 from ingressctl.api.knative import ingresses
-from ingressctl.api.kserve import route_pins
-from ingressctl.api.kserve.route_pins import build_targets
+from ingressctl.api.kserve.pins import route_pins
+from ingressctl.api.kserve.pins.route_pins import build_targets
 from ingressctl.sources.kserve.rollouts.knative import frozen_routes
 from tests.unit.sources.kserve.rollouts.knative_objects import (
     API,

@@ -2,7 +2,7 @@
 
 import pytest
 
-from ingressctl.api.kserve.rollout_pins import STABLE_FIELD
+from ingressctl.api.kserve.pins.rollout_pins import STABLE_FIELD
 from ingressctl.api.kserve.rollouts import Progress
 from ingressctl.api.records import replace
 from ingressctl.sources.kserve.rollouts.knative import next_stable, revision_traffic

@@ -2,7 +2,7 @@
 
 import pytest
 
-from ingressctl.api.kserve.route_pins import build_targets
+from ingressctl.api.kserve.pins.route_pins import build_targets
 from ingressctl.sources.kserve.rollouts.knative import revision_state, revision_traffic
 from tests.unit.sources.kserve.rollouts.knative_objects import READY, Service
 from tests.unit.sources.kserve.rollouts.standard_objects import CANARY, build_state

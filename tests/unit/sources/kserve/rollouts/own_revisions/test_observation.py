@@ -2,7 +2,7 @@
 
 import pytest
 
-from ingressctl.api.kserve.route_pins import build_targets
+from ingressctl.api.kserve.pins.route_pins import build_targets
 from ingressctl.api.refs import ref_of
 from ingressctl.sources.kserve.rollouts.own_revisions import observation
 from tests.unit.sources.kserve.inferenceservice import builders

@@ -3,9 +3,9 @@
 import pytest
 
 from ingressctl.api.kserve import rollout_plans
-from ingressctl.api.kserve.rollout_pins import PREVIOUS_FIELD, STABLE_FIELD
+from ingressctl.api.kserve.pins.rollout_pins import PREVIOUS_FIELD, STABLE_FIELD
+from ingressctl.api.kserve.pins.route_pins import build_targets
 from ingressctl.api.kserve.rollouts import PLAN_ANNOTATION, Progress
-from ingressctl.api.kserve.route_pins import build_targets
 from ingressctl.api.records import replace
 from ingressctl.api.refs import ref_of
 from ingressctl.core.results.outcome import Child

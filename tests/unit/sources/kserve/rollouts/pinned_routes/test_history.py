@@ -2,9 +2,10 @@
 
 import pytest
 
-from ingressctl.api.kserve import rollouts, route_pins
+from ingressctl.api.kserve import rollouts
+from ingressctl.api.kserve.pins import route_pins
+from ingressctl.api.kserve.pins.route_pins import build_targets
 from ingressctl.api.kserve.rollouts import MODELS_ANNOTATION, Observed, Pin
-from ingressctl.api.kserve.route_pins import build_targets
 from ingressctl.api.records import replace
 from ingressctl.sources.kserve.rollouts.knative import revision_state
 from ingressctl.sources.kserve.rollouts.pinned_routes import history, revisions

@@ -2,8 +2,9 @@
 
 import pytest
 
-from ingressctl.api.kserve import rollout_holds, rollouts, route_pins
+from ingressctl.api.kserve import rollout_holds, rollouts
 from ingressctl.api.kserve.inferenceservices import STOP_ANNOTATION
+from ingressctl.api.kserve.pins import route_pins
 from ingressctl.api.kserve.rollouts import MODELS_ANNOTATION, PLAN_ANNOTATION
 from ingressctl.api.records import replace
 from ingressctl.api.refs import annotations_of

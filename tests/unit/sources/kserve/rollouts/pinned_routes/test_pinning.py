@@ -5,8 +5,9 @@ from datetime import timedelta
 import pytest
 
 from ingressctl.api.formats.timestamps import format_timestamp
-from ingressctl.api.kserve import rollout_pins, rollouts, route_pins
-from ingressctl.api.kserve.rollout_pins import STABLE_FIELD
+from ingressctl.api.kserve import rollouts
+from ingressctl.api.kserve.pins import rollout_pins, route_pins
+from ingressctl.api.kserve.pins.rollout_pins import STABLE_FIELD
 from ingressctl.api.kserve.rollouts import Observed, Pin
 from ingressctl.api.records import replace
 from ingressctl.sources.kserve.rollouts.pinned_routes import pinning, revisions

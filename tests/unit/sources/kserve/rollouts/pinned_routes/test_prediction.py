@@ -6,9 +6,10 @@ import pytest
 
 from ingressctl.api.formats.mappings import omit_keys
 from ingressctl.api.formats.merge_patch import apply_merge_patch
-from ingressctl.api.kserve import rollout_holds, rollout_pins, rollouts, route_pins
+from ingressctl.api.kserve import rollout_holds, rollouts
 from ingressctl.api.kserve.inferenceservices import STOP_ANNOTATION
-from ingressctl.api.kserve.rollout_pins import STABLE_FIELD
+from ingressctl.api.kserve.pins import rollout_pins, route_pins
+from ingressctl.api.kserve.pins.rollout_pins import STABLE_FIELD
 from ingressctl.api.kserve.rollouts import MODELS_ANNOTATION, PLAN_ANNOTATION, Observed
 from ingressctl.api.records import replace
 from ingressctl.api.refs import annotations_of

@@ -2,10 +2,10 @@
 
 import pytest
 
-from ingressctl.api.kserve import route_pins
-from ingressctl.api.kserve.rollout_pins import STABLE_FIELD
+from ingressctl.api.kserve.pins import route_pins
+from ingressctl.api.kserve.pins.rollout_pins import STABLE_FIELD
+from ingressctl.api.kserve.pins.route_pins import build_targets
 from ingressctl.api.kserve.rollouts import Pin
-from ingressctl.api.kserve.route_pins import build_targets
 from ingressctl.sources.kserve.pods import names
 from ingressctl.sources.kserve.rollouts.pinned_routes import revisions
 from tests.unit.sources.kserve.inferenceservice import builders

@@ -22,7 +22,7 @@ from pydantic import (
 from ingressctl.api import dns
 from ingressctl.api.formats.annotation_values import InvalidValueError
 from ingressctl.api.formats.messages import pydantic_errors
-from ingressctl.api.kserve.closed_model import ClosedModel
+from ingressctl.api.kserve.config.closed_model import ClosedModel
 
 ANNOTATION = "ingressctl.dev/cors"
 

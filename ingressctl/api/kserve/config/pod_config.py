@@ -12,8 +12,8 @@ from typing import Annotated, Any, Literal, TypeVar
 from pydantic import AfterValidator, Field, StrictBool, StrictInt, StrictStr
 
 from ingressctl.api.formats import quantities
-from ingressctl.api.kserve import configmaps
-from ingressctl.api.kserve.configmaps import ConfigModel
+from ingressctl.api.kserve.config import configmaps
+from ingressctl.api.kserve.config.configmaps import ConfigModel
 
 C = TypeVar("C", bound=ConfigModel)
 

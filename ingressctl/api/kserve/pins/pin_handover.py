@@ -12,8 +12,9 @@ from collections.abc import Sequence
 from ingressctl.api import dns
 from ingressctl.api.formats.mappings import get_mapping, get_text, list_items
 from ingressctl.api.formats.merge_patch import apply_merge_patch
-from ingressctl.api.kserve import rollout_holds, rollout_pins, rollouts, route_pins
+from ingressctl.api.kserve import rollout_holds, rollouts
 from ingressctl.api.kserve.inferenceservices import PREVIOUS_TAG
+from ingressctl.api.kserve.pins import rollout_pins, route_pins
 from ingressctl.api.kserve.rollout_waits import OVER_QUOTA
 from ingressctl.api.records import Record, replace
 from ingressctl.api.refs import Raw, ref_of

@@ -9,7 +9,7 @@ from typing import Annotated
 from pydantic import AfterValidator, Field, StrictBool, StrictStr
 
 from ingressctl.api import dns
-from ingressctl.api.kserve.closed_model import ClosedModel
+from ingressctl.api.kserve.config.closed_model import ClosedModel
 
 NAMESPACE_PLACEHOLDER = "{namespace}"
 

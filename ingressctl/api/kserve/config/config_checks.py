@@ -21,9 +21,9 @@ from pydantic import BaseModel, ValidationError
 from ingressctl.api import dns
 from ingressctl.api.formats.go import gotemplate
 from ingressctl.api.formats.messages import spelling
-from ingressctl.api.kserve import configmaps, pod_config
-from ingressctl.api.kserve.configmaps import EXAMPLE_KEY, ConfigError
-from ingressctl.api.kserve.template_fields import DOMAIN_MAPS, DOMAIN_STRINGS, PATH_STRINGS
+from ingressctl.api.kserve.config import configmaps, pod_config
+from ingressctl.api.kserve.config.configmaps import EXAMPLE_KEY, ConfigError
+from ingressctl.api.kserve.config.template_fields import DOMAIN_MAPS, DOMAIN_STRINGS, PATH_STRINGS
 from ingressctl.api.records import Record
 
 MODELS: Mapping[str, type[BaseModel]] = {

@@ -2,8 +2,8 @@
 
 import pytest
 
-from ingressctl.api.kserve import route_pins
-from ingressctl.api.kserve.route_pins import build_targets
+from ingressctl.api.kserve.pins import route_pins
+from ingressctl.api.kserve.pins.route_pins import build_targets
 
 LATEST = [{"configurationName": "m", "latestRevision": True, "percent": 100, "tag": "latest"}]
 HALVES = [*build_targets("b", 50), *build_targets("a", 50)]

@@ -8,7 +8,8 @@ from __future__ import annotations
 import zlib
 
 from ingressctl.api.formats.mappings import get_text
-from ingressctl.api.kserve import rollout_holds, rollouts, route_pins
+from ingressctl.api.kserve import rollout_holds, rollouts
+from ingressctl.api.kserve.pins import route_pins
 from ingressctl.api.kserve.rollouts import Progress
 from ingressctl.api.observed_generation import get_generation
 from ingressctl.api.records import replace

@@ -9,8 +9,8 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from ingressctl.api.kserve import config_checks, configmaps
-from ingressctl.api.kserve.config_checks import ConfigNotice, InvalidKey
+from ingressctl.api.kserve.config import config_checks, configmaps
+from ingressctl.api.kserve.config.config_checks import ConfigNotice, InvalidKey
 
 GATEWAY = {"ingressGateway": "knative-serving/knative-ingress-gateway"}
 OWN_GATEWAY = {"kserveIngressGateway": "kserve/kserve-ingress-gateway"}

@@ -29,9 +29,9 @@ from ingressctl.api.formats import quantities
 from ingressctl.api.formats.go import gotemplate
 from ingressctl.api.formats.messages import pydantic_errors
 from ingressctl.api.formats.network import key_servers, url_paths
-from ingressctl.api.kserve.cors import CorsConfig
+from ingressctl.api.kserve.config.cors import CorsConfig
+from ingressctl.api.kserve.config.tenants import TenantPolicy
 from ingressctl.api.kserve.inferenceservices import SOURCE_URI_ANNOTATION
-from ingressctl.api.kserve.tenants import TenantPolicy
 
 NAME = "inferenceservice-config"
 

@@ -1,0 +1,1 @@
+"""The settings in KServe's `inferenceservice-config` ConfigMap: models, parsers and diagnostics."""

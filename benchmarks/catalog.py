@@ -19,6 +19,7 @@ RUNS = 3
 DEFAULT = (
     "preview",
     "knative-preview",
+    "requeues",
     "probe",
     "scale-to-zero",
     "kserve-rollouts",
@@ -45,6 +46,19 @@ class Benchmark:
     """The keys of the figures whose limits are goals, as `limits` defines them."""
 
 
+_REQUEUE_LIMITS = {
+    "model": ("reconciles for a new model", 30),
+    "graph": ("reconciles for a graph's timeout", 15),
+    "own_policy": ("reconciles for one service's NetworkPolicy", 15),
+    "network_policy": ("reconciles for an unrelated NetworkPolicy", 0),
+    "authorization_policy": ("reconciles for an unrelated AuthorizationPolicy", 0),
+    "peer_authentication": ("reconciles for an unrelated PeerAuthentication", 0),
+    "namespace_label": ("reconciles for a Namespace's label", 0),
+    "local_gateway": ("reconciles for the local Gateway's status", 0),
+    "public_gateway": ("reconciles for the public Gateway's status", 0),
+    "service": ("reconciles for a Service beside the Gateways", 0),
+    "runtime": ("reconciles for another format's ServingRuntime", 0),
+}
 _GATE_FIGURES = {
     "rolled_back": ("rolled back", "%"),
     "promoted": ("promoted", "%"),
@@ -308,6 +322,23 @@ BENCHMARKS = (
         ),
         runs=1,
         goals=("readme_to_release",),
+    ),
+    Benchmark(
+        "requeues",
+        ("-m", "benchmarks.requeues", "100", "1000"),
+        (
+            *(
+                row
+                for key, (label, reconciles) in _REQUEUE_LIMITS.items()
+                for count in (100, 1000)
+                for row in (
+                    (f"{key}_{count}", f"{label}, {count:,} services", "", f"<= {reconciles}"),
+                    (f"{key}_{count}_cpu", "the same: CPU", "s", "<= 2"),
+                )
+            ),
+            ("beside_services", "a reconcile beside 8,000 Services / alone", "", "<= 1.3"),
+        ),
+        runs=1,
     ),
     Benchmark(
         "compare",

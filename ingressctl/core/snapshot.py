@@ -18,6 +18,7 @@ from ingressctl.api.kinds import INFERENCE_SERVICE
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Kind as Kind  # noqa: PLC0414 - re-exported for users of Snapshot
 from ingressctl.api.refs import Owner, Raw, Ref, controller_of, labels_of, ref_of, without_status
+from ingressctl.core.projections import Projection
 from ingressctl.core.provider import Provider
 from ingressctl.core.results.probes import ProbeLog
 from ingressctl.core.settings import Settings
@@ -255,11 +256,14 @@ class Lookup(Value, frozen=True, cache_hash=True):
     - holds: (group, kind, namespace or None)
     - config: (namespace, name, key)
     - claims: (host,)
+
+    A get or a list with a `projection` depends only on what that returns for each object.
     """
 
     what: str
     key: tuple[Any, ...]
     found: bool
+    projection: Projection[object] | None = None
 
 
 Derivations = dict[Any, tuple[Any, Mapping[Lookup, None]]]
@@ -329,6 +333,23 @@ class Reader:
         self.lookups[Lookup("manifest", ref, obj is not None)] = None
         return None if obj is None else without_status(obj)
 
+    def project(self, ref: Ref, projection: Projection[T]) -> T | None:
+        """Return the projection of an object, or None. Other changes to it cause no reconcile."""
+        obj = self._front.get(ref) or self.snapshot.get(ref)
+        self.lookups[Lookup("get", ref, obj is not None, projection)] = None
+        return None if obj is None else projection(obj)
+
+    def project_all(
+        self,
+        kind: Kind,
+        namespace: str | None,
+        projection: Projection[T],
+        labels: Mapping[str, str] | None = None,
+    ) -> tuple[T, ...]:
+        """Like `project` for each object of a list, without the results that are None."""
+        results = map(projection, self._list(kind, namespace, labels, projection))
+        return tuple(result for result in results if result is not None)
+
     def exists(self, ref: Ref) -> bool:
         """Return whether the object exists, without depending on its content."""
         found = self._front.get(ref) is not None or self.snapshot.get(ref) is not None
@@ -342,11 +363,20 @@ class Reader:
         labels: Mapping[str, str] | None = None,
     ) -> tuple[Raw, ...]:
         """Call `Snapshot.list` and record the lookup."""
+        return self._list(kind, namespace, labels, None)
+
+    def _list(
+        self,
+        kind: Kind,
+        namespace: str | None,
+        labels: Mapping[str, str] | None,
+        projection: Projection[object] | None,
+    ) -> tuple[Raw, ...]:
         found = self.snapshot.list(kind, namespace, labels)
         if self._front is not _NO_OVERLAY and (front := self._front.list(kind, namespace, labels)):
             found = _merge_objects(found, front)
         selector = tuple(sorted((labels or {}).items()))
-        self.lookups[Lookup("list", (*kind, namespace, selector), bool(found))] = None
+        self.lookups[Lookup("list", (*kind, namespace, selector), bool(found), projection)] = None
         return found
 
     def has_any(self, kind: Kind, namespace: str | None = None) -> bool:

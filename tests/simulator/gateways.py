@@ -39,6 +39,13 @@ class ObjectGateway:
     def list_loaded(self):
         return [host for host, refs in self._by_host.items() if refs]
 
+    def load_stored(self):
+        """Load the routes that were stored without a watch event."""
+        for kind in self._kinds:
+            for obj in self._api.list_kind(kind):
+                self.pending[ref_of(obj)] = None
+                self._load(ref_of(obj))
+
     def come_back(self):
         self.is_away = False
         for ref in self.pending:

@@ -14,6 +14,7 @@ from dataclasses import dataclass, field
 from datetime import datetime
 
 from ingressctl.api.kserve import rollouts
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Kind, Raw, Ref, labels_of
 from ingressctl.cluster.background_task import BackgroundTask
 from ingressctl.cluster.cache.cluster_cache import CacheObserver, ClusterCache
@@ -488,12 +489,16 @@ class Controller:
             providers=self._providers,
         )
         result = self._guard.protect(obj, result, reconcile, self._now())
+        if self._options.probes:  # a Gateway's new address must start another probe
+            reader = self._create_reader()
+            gateway_probes.list_probes(result, reader, self._options.probes)
+            result = replace(result, lookups=(*result.lookups, *reader.lookups))
         cache.store.record_lookups(ref, (*result.lookups, Lookup("get", ref, True)))
         self.queue.charge(ref, time.thread_time() - began)
         return result
 
     def _list_probes(self, result: ReconcileResult) -> tuple[gateway_probes.GatewayProbe, ...]:
-        return gateway_probes.list_probes(result, self.cache.store, self._options.probes)
+        return gateway_probes.list_probes(result, self._create_reader(), self._options.probes)
 
     def _build_apply_context(self, result: ReconcileResult) -> planner.ApplyContext:
         return planner.ApplyContext(

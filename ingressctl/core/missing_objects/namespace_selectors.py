@@ -8,7 +8,9 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
+from ingressctl.api.formats.mappings import get_mapping, list_items
 from ingressctl.api.refs import Raw, Ref, labels_of
+from ingressctl.core.projections import Bound
 from ingressctl.core.snapshot import Reader
 
 NAME_LABEL = "kubernetes.io/metadata.name"
@@ -16,9 +18,20 @@ NAME_LABEL = "kubernetes.io/metadata.name"
 
 def match(selector: Raw, namespace: str, reader: Reader) -> bool | None:
     """Return whether a selector matches a namespace, or None if that depends on unknown labels."""
-    obj = reader.get(Ref("", "Namespace", "", namespace))
-    labels = {**labels_of(obj or {}), NAME_LABEL: namespace}
-    return match_labels(selector, labels, is_complete=obj is not None)
+    stored = read_labels(selector, namespace, reader)
+    labels = {**(stored or {}), NAME_LABEL: namespace}
+    return match_labels(selector, labels, is_complete=stored is not None)
+
+
+def read_labels(selector: Raw, namespace: str, reader: Reader) -> Mapping[str, str] | None:
+    """Return the labels of a Namespace that a selector tests, or None if it is unknown."""
+    keys = [*get_mapping(selector, "matchLabels")]
+    keys += (str(item.get("key")) for item in list_items(selector, "matchExpressions"))
+    return reader.project(Ref("", "Namespace", "", namespace), Bound(_pick_labels, keys))
+
+
+def _pick_labels(obj: Raw, keys: list[str]) -> Mapping[str, str]:
+    return {key: value for key, value in labels_of(obj).items() if key in keys}
 
 
 def match_labels(

@@ -40,7 +40,7 @@ def find(gateway: Ref, reader: Reader) -> GatewayService | None:
     found = reader.list(SERVICE, gateway.namespace, {_STANDARD_LABEL: gateway.name})
     if found := found or reader.list(SERVICE, None, owned):
         return GatewayService(ref_of(found[0]), all(map(is_private, found)))
-    obj = reader.get(gateway)
+    obj = reader.get_manifest(gateway)
     if obj is None or presence.is_complete(SERVICE, gateway.namespace, reader):
         return None
     predicted = _predict(obj, reader)

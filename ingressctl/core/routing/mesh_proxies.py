@@ -19,11 +19,24 @@ INGRESS_USES_WAYPOINT = "istio.io/ingress-use-waypoint"
 _REVISION = "istio.io/rev"
 _DATAPLANE = "istio.io/dataplane-mode"
 _OTHER_MESHES = ("linkerd.io/inject", "kuma.io/sidecar-injection")
+_INJECTION = "istio-injection"
+_NAMESPACE_KEYS = (
+    *(_INJECTION, _REVISION, _DATAPLANE, *_OTHER_MESHES),
+    *(USE_WAYPOINT, WAYPOINT_NAMESPACE, INGRESS_USES_WAYPOINT),
+)
 
 
 def get_namespace(name: str, reader: Reader) -> Raw:
-    """Return a Namespace, or an empty mapping if it is unknown."""
-    return reader.get(Ref(*NAMESPACE, "", name)) or {}
+    """Return a Namespace with only the metadata that meshes read, or {} if it is unknown."""
+    return reader.project(Ref(*NAMESPACE, "", name), _keep_mesh_metadata) or {}
+
+
+def _keep_mesh_metadata(namespace: Raw) -> Raw:
+    labels, annotations = (
+        {key: values[key] for key in _NAMESPACE_KEYS if key in values}
+        for values in (labels_of(namespace), annotations_of(namespace))
+    )
+    return {"metadata": {"labels": labels, "annotations": annotations}}
 
 
 def list_istiod_namespaces(reader: Reader) -> list[str]:
@@ -46,7 +59,7 @@ def is_injection_refused(
 ) -> bool:
     """Return whether the pods or their namespace opt out of Istio's sidecar."""
     inject = labels.get(INJECT) or annotations.get(INJECT)
-    return inject == "false" or labels_of(namespace).get("istio-injection", "enabled") != "enabled"
+    return inject == "false" or labels_of(namespace).get(_INJECTION, "enabled") != "enabled"
 
 
 def get_istio_mode(
@@ -55,7 +68,7 @@ def get_istio_mode(
     """Apply Istio's default rules for sidecar injection, and then those for ambient mode."""
     shared = labels_of(namespace)
     if not is_injection_refused(namespace, labels, annotations) and (
-        shared.get("istio-injection") == "enabled"
+        shared.get(_INJECTION) == "enabled"
         or labels.get(INJECT) == "true"
         or _REVISION in shared
         or _REVISION in labels

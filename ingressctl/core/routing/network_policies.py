@@ -14,8 +14,10 @@ import msgspec
 from ingressctl.api.formats.mappings import get_list, get_mapping
 from ingressctl.api.formats.selectors import LabelSelector
 from ingressctl.api.records import Record
-from ingressctl.api.refs import Raw, Ref, labels_of, ref_of
+from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.core.kinds import NETWORK_POLICY
+from ingressctl.core.missing_objects import namespace_selectors
+from ingressctl.core.projections import Bound
 from ingressctl.core.snapshot import Reader
 
 _NAME_LABEL = "kubernetes.io/metadata.name"
@@ -67,22 +69,33 @@ def _evaluate_side(own: Pods, peer: Pods, port: Port, reader: Reader, direction:
     """Pods that no policy selects are open. Otherwise any one rule of those policies admits."""
     selecting: dict[Ref, bool | None] = {}
     admissions = []
-    for policy in reader.list(NETWORK_POLICY, own.namespace) if own.namespace else ():
-        spec = get_mapping(policy, "spec")
-        selects = _has_direction(spec, direction) and match_pods(spec.get("podSelector"), own)
-        if selects is not False:
-            selecting[ref_of(policy)] = selects
-            admits = match_any(
-                _match_rule(get_mapping(rule), direction, own.namespace, peer, port, reader)
-                for rule in get_list(spec, direction)
-            )
-            admissions.append((selects, admits))
+    read_rules = Bound(_read_rules, own, direction)
+    policies = (
+        reader.project_all(NETWORK_POLICY, own.namespace, read_rules) if own.namespace else ()
+    )
+    for ref, selects, rules in policies:
+        selecting[ref] = selects
+        admits = match_any(
+            _match_rule(rule, direction, own.namespace, peer, port, reader) for rule in rules
+        )
+        admissions.append((selects, admits))
     if any(selects and admits for selects, admits in admissions):
         return Verdict(is_admitted=True)
     if all(admits for _, admits in admissions):  # so it does not matter which ones select the pods
         return Verdict(is_admitted=True)
     is_blocked = any(selecting.values()) and all(admits is False for _, admits in admissions)
     return Verdict(False if is_blocked else None, tuple(selecting))
+
+
+def _read_rules(
+    policy: Raw, pods: Pods, direction: str
+) -> tuple[Ref, bool | None, list[Raw]] | None:
+    """Return a policy, whether it selects the pods, and its rules. None means that it does not."""
+    spec = get_mapping(policy, "spec")
+    selects = _has_direction(spec, direction) and match_pods(spec.get("podSelector"), pods)
+    if selects is False:
+        return None
+    return ref_of(policy), selects, list(map(get_mapping, get_list(spec, direction)))
 
 
 def _has_direction(spec: Raw, direction: str) -> bool:
@@ -108,9 +121,9 @@ def _match_peer(peer: Raw, home: str, pods: Pods, reader: Reader) -> bool | None
     if (selector := peer.get("namespaceSelector")) is None:
         is_in_scope = pods.namespace == home if pods.namespace else None
     else:
-        stored = reader.get(Ref("", "Namespace", "", pods.namespace))
+        stored = namespace_selectors.read_labels(selector, pods.namespace, reader)
         name = {_NAME_LABEL: pods.namespace} if pods.namespace else {}
-        labels = {**pods.namespace_labels, **labels_of(stored or {}), **name}
+        labels = {**pods.namespace_labels, **(stored or {}), **name}
         is_in_scope = _match(selector, labels, is_complete=stored is not None)
     return match_all((is_in_scope, match_pods(peer.get("podSelector"), pods)))
 

@@ -4,7 +4,7 @@ Dependencies come from recorded lookups, so there are no hand-written watch mapp
 on its object, and a manifest lookup on all of it but the status. A list depends on the objects that
 match it before or after a change, a ConfigMap lookup on one key, and a claim lookup on its host. A
 check for any object of a kind depends on the first being created and the last being deleted.
-Lookups that found nothing count too.
+Lookups that found nothing count too. One with a projection depends only on the results of that.
 """
 
 from __future__ import annotations
@@ -15,6 +15,7 @@ from typing import Any
 
 from ingressctl.api.refs import Raw, Ref, labels_of
 from ingressctl.core.kinds import CONFIG_MAP
+from ingressctl.core.projections import Projection
 from ingressctl.core.snapshot import KindScope as KindScope  # noqa: PLC0414 - re-export
 from ingressctl.core.snapshot import Lookup
 from ingressctl.core.store.serialization import SerializedObject, is_status_update
@@ -44,6 +45,13 @@ class ObjectChange(Value, frozen=True):
     called: frozenset[Ref] = frozenset()
 
 
+class _ProjectedDependent(Value, frozen=True):
+    """A dependent that has read an object or a list through a projection."""
+
+    dependent: Dependent
+    projection: Projection[object]
+
+
 class DependencyTracker:
     """An index from lookups to their dependents. Not thread-safe."""
 
@@ -66,7 +74,8 @@ class DependencyTracker:
         self.forget(dependent)
         self._lookups[dependent] = new
         for lookup in new:
-            self._dependents[lookup.what].setdefault(lookup.key, {})[dependent] = None
+            dependents = self._dependents[lookup.what].setdefault(lookup.key, {})
+            dependents[_build_entry(dependent, lookup)] = None
             if lookup.what == "list":
                 selectors = self._selectors.setdefault(lookup.key[:3], {})
                 selectors.setdefault(_get_first_label(lookup), set()).add(lookup.key[3])
@@ -76,15 +85,16 @@ class DependencyTracker:
         for lookup in self._lookups.pop(dependent, ()):
             dependents = self._dependents[lookup.what].get(lookup.key)
             if dependents is not None:
-                dependents.pop(dependent, None)
+                dependents.pop(_build_entry(dependent, lookup), None)
                 if not dependents:
                     self._remove_lookup(lookup)
 
     def find_affected(self, change: ObjectChange) -> set[Dependent]:
         """Return the dependents whose lookup results may differ after `change`."""
         found: set[Dependent] = set()
-        for what, key in self._iter_affected_lookups(change):
-            found.update(self._dependents[what].get(key, ()))
+        for what, key in dict.fromkeys(self._iter_affected_lookups(change)):
+            if entries := self._dependents[what].get(key):
+                found.update(_select_affected(entries, change, key[3] if what == "list" else ()))
         return found
 
     def find_host_dependents(self, hosts: Iterable[str]) -> set[Dependent]:
@@ -125,6 +135,44 @@ class DependencyTracker:
                 del self._selectors[scope][first]
             if not self._selectors[scope]:
                 del self._selectors[scope]
+
+
+def _build_entry(dependent: Dependent, lookup: Lookup) -> Dependent:
+    return _ProjectedDependent(dependent, lookup.projection) if lookup.projection else dependent
+
+
+def _select_affected(
+    entries: Iterable[Dependent], change: ObjectChange, labels: Labels
+) -> Iterator[Dependent]:
+    """Yield the dependents of one lookup, except those whose projection stays the same."""
+    comparison = None
+    for entry in entries:
+        if not isinstance(entry, _ProjectedDependent):
+            yield entry
+            continue
+        comparison = comparison or _ProjectionComparison(change, labels)
+        if comparison.has_changed(entry.projection):
+            yield entry.dependent
+
+
+class _ProjectionComparison:
+    """Compares the two versions of an object. A version without the `labels` counts as absent."""
+
+    def __init__(self, change: ObjectChange, labels: Labels) -> None:
+        versions = (state and state.decode() for state in (change.old, change.new))
+        self._versions = [
+            obj if obj and set(labels) <= labels_of(obj).items() else None for obj in versions
+        ]
+        self._results: dict[Projection[object], bool] = {}
+
+    def has_changed(self, projection: Projection[object]) -> bool:
+        if projection not in self._results:
+            try:
+                old, new = (obj and projection(obj) for obj in self._versions)
+                self._results[projection] = old != new
+            except Exception:  # the reconcile will fail in the same way, and report it
+                self._results[projection] = True
+        return self._results[projection]
 
 
 def _get_first_label(lookup: Lookup) -> Labels:

@@ -131,8 +131,12 @@ def _has_pods(hop: EnvoyHop, reader: Reader) -> bool:
     if reader.settings.assume == "ready" or not presence.is_listed(ENDPOINT_SLICE.identity, reader):
         return True
     labels = {_SERVICE_LABEL: hop.public.name}
+    kind, namespace = ENDPOINT_SLICE.identity, hop.public.namespace
+    return any(reader.project_all(kind, namespace, _has_ready_endpoint, labels))
+
+
+def _has_ready_endpoint(obj: Raw) -> bool:
     return any(
         (endpoint.get("conditions") or {}).get("ready") is not False
-        for obj in reader.list(ENDPOINT_SLICE.identity, hop.public.namespace, labels)
         for endpoint in obj.get("endpoints") or ()
     )

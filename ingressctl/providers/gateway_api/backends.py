@@ -200,7 +200,7 @@ def knows_grants(namespace: str, reader: Reader) -> bool:
         REFERENCE_GRANT in reader.settings.listed
         or (previous is not None and previous.has_any(REFERENCE_GRANT, namespace))
         or reader.has_any(REFERENCE_GRANT, namespace)
-        or reader.get(Ref("", "Namespace", "", namespace)) is not None
+        or reader.exists(Ref("", "Namespace", "", namespace))
     )
 
 

@@ -9,7 +9,7 @@ from collections.abc import Iterable
 
 from ingressctl.api.formats.mappings import list_items
 from ingressctl.api.kserve.config import configmaps
-from ingressctl.api.refs import Ref, ref_of
+from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.api.switches import Switch
 from ingressctl.core.kinds import GATEWAY
 from ingressctl.core.model import GatewayRef, Route
@@ -46,15 +46,19 @@ def has_listener(entry: str, host: str, namespace: str, reader: Reader) -> bool 
 
     A listener whose certificate is missing reports that only in the Gateway's status.
     """
-    gateway = reader.get(Ref(*GATEWAY, *entry.partition("/")[::2]))
-    if gateway is None:
+    broken = reader.project(Ref(*GATEWAY, *entry.partition("/")[::2]), _list_unresolved_listeners)
+    if broken is None:
         return None
     ports = https_redirect.find_ports(GatewayRef("gateway", entry), [host], namespace, reader)
-    names = {name for port, name in ports.listeners if port in ports.https}
-    for status in list_items(gateway.get("status"), "listeners"):
-        if conditions.get_status(status, "ResolvedRefs") == "False":
-            names.discard(str(status.get("name")))
-    return bool(names)
+    return any(port in ports.https and name not in broken for port, name in ports.listeners)
+
+
+def _list_unresolved_listeners(gateway: Raw) -> set[str]:
+    return {
+        str(status.get("name"))
+        for status in list_items(gateway.get("status"), "listeners")
+        if conditions.get_status(status, "ResolvedRefs") == "False"
+    }
 
 
 def describe_unserved(entry: str, hosts: Iterable[str], reader: Reader) -> str:
@@ -64,7 +68,7 @@ def describe_unserved(entry: str, hosts: Iterable[str], reader: Reader) -> str:
     Gateway does not attach to the listeners of its ListenerSets, which can still take its hosts.
     """
     namespace, _, name = entry.partition("/")
-    gateway = reader.get(Ref(*GATEWAY, namespace, name))
+    gateway = reader.get_manifest(Ref(*GATEWAY, namespace, name))
     if gateway is None:
         return ""
     merged = route_attachment.list_all_listeners(gateway, reader)

@@ -150,7 +150,7 @@ def find_external_name_refuser(entry: str, reader: Reader) -> str:
 def _find_class(entry: str, reader: Reader) -> tuple[str, Raw]:
     """Return the name of a Gateway's class and the GatewayClass, which is empty if unknown."""
     namespace, _, name = entry.partition("/")
-    gateway = reader.get(Ref(*GATEWAY, namespace, name)) or {}
+    gateway = reader.get_manifest(Ref(*GATEWAY, namespace, name)) or {}
     class_name = str((gateway.get("spec") or {}).get("gatewayClassName") or "")
     return class_name, reader.get(Ref(GATEWAY[0], "GatewayClass", "", class_name)) or {}
 

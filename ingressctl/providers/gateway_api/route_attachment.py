@@ -11,7 +11,7 @@ from collections.abc import Iterator, Mapping
 from typing import Any, Literal
 
 from ingressctl.api.records import Record
-from ingressctl.api.refs import Raw, Ref, ref_of
+from ingressctl.api.refs import Raw, Ref, ref_of, without_status
 from ingressctl.core.missing_objects import namespace_selectors
 from ingressctl.core.model import MESH
 from ingressctl.core.results.outcome import Finding
@@ -75,7 +75,7 @@ def attach_route(
 def list_own_listeners(entry: str, reader: Reader) -> list[Listener] | None:
     """Return the listeners in a Gateway's own spec, or None if it is not in the snapshot."""
     namespace, _, name = entry.partition("/")
-    gateway = reader.get(Ref(*GATEWAY, namespace, name))
+    gateway = reader.get_manifest(Ref(*GATEWAY, namespace, name))
     return None if gateway is None else listeners.merge(gateway, ())
 
 
@@ -103,10 +103,10 @@ def _attach_to_gateway(
     parent: Raw, ref: Ref, hostnames: tuple[str, ...], reader: Reader, cache: ListenerCache
 ) -> Iterator[AttachmentResult]:
     owner = _resolve_parent(parent, ref)
-    listener_set = None if owner.group_kind == GATEWAY else reader.get(owner)
+    listener_set = None if owner.group_kind == GATEWAY else reader.get_manifest(owner)
     gateway_ref = listeners.get_gateway_ref(listener_set) if listener_set else owner
     entry = f"{gateway_ref.namespace}/{gateway_ref.name}"
-    gateway = reader.get(gateway_ref)
+    gateway = reader.get_manifest(gateway_ref)
     if gateway is None:
         yield Finding.of(codes.GATEWAY_NOT_IN_INPUT, gateway_ref, gateway=entry)
         if listener_set is None:
@@ -130,7 +130,11 @@ def _attach_to_gateway(
 def _iter_listener_sets(gateway: Raw, reader: Reader) -> Iterator[Raw]:
     if not (gateway.get("spec") or {}).get("allowedListeners"):
         return
-    for obj in (obj for kind in listeners.LISTENER_SETS for obj in reader.list(kind)):
+    for obj in (
+        obj
+        for kind in listeners.LISTENER_SETS
+        for obj in reader.project_all(kind, None, without_status)
+    ):
         is_child = listeners.get_gateway_ref(obj) == ref_of(gateway)
         if is_child and _is_allowed(ref_of(obj), gateway, reader):
             yield obj

@@ -52,9 +52,9 @@ ASSUMED_SERVERS = (GatewayServer(0, "", (_ANY_HOST,)),)
 
 
 def find(name: str, reads: Reader) -> Raw | None:
-    """Return the Gateway ``namespace/name``, or None."""
+    """Return the Gateway ``namespace/name`` without its status, or None."""
     namespace, _, bare = name.rpartition("/")
-    return reads.get(Ref(*ISTIO_GATEWAY, namespace, bare))
+    return reads.get_manifest(Ref(*ISTIO_GATEWAY, namespace, bare))
 
 
 def format_selector(gateway: Raw) -> str:

@@ -78,7 +78,10 @@ def _is_admitted(host: str, kingress: Raw, reader: Reader) -> bool:
             for gateway in found
         )
     if ingress_class == knative_gateways.GATEWAY_API_CLASS:
-        found = (reader.get(Ref(*GATEWAY, *name.partition("/")[::2])) or {} for name, _ in public)
+        found = (
+            reader.get_manifest(Ref(*GATEWAY, *name.partition("/")[::2])) or {}
+            for name, _ in public
+        )
         return all(
             any(
                 item.get("protocol") == "HTTP" and host_matches(item.get("hostname") or "*", host)

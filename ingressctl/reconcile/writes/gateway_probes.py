@@ -12,7 +12,7 @@ from typing import Any
 from ingressctl.api.refs import Raw, Ref
 from ingressctl.core.kinds import GATEWAY
 from ingressctl.core.model import HostGroup
-from ingressctl.core.snapshot import Snapshot
+from ingressctl.core.snapshot import Reader
 from ingressctl.core.values import Value
 from ingressctl.reconcile.pipeline import ReconcileResult
 
@@ -36,7 +36,7 @@ class ProbeResult(Value, frozen=True):
 
 
 def list_probes(
-    result: ReconcileResult, snapshot: Snapshot, probes: Mapping[str, str]
+    result: ReconcileResult, reader: Reader, probes: Mapping[str, str]
 ) -> tuple[GatewayProbe, ...]:
     """Return the probes for a reconcile's routes.
 
@@ -46,28 +46,27 @@ def list_probes(
     groups = (group for route in result.outcome.routes for group in route.groups)
     return tuple(
         dict.fromkeys(
-            probe for group in groups for probe in _list_group_probes(group, snapshot, probes)
+            probe for group in groups for probe in _list_group_probes(group, reader, probes)
         )
     )
 
 
 def _list_group_probes(
-    group: HostGroup, snapshot: Snapshot, probes: Mapping[str, str]
+    group: HostGroup, reader: Reader, probes: Mapping[str, str]
 ) -> Iterator[GatewayProbe]:
     for entry in group.entries:
         if entry.kind != "gateway" or entry.reach != "public" or entry.name not in probes:
             continue
-        address = probes[entry.name] or _find_address(entry.name, snapshot)
+        gateway = Ref(*GATEWAY, *entry.name.partition("/")[::2])
+        address = probes[entry.name] or reader.project(gateway, _find_address)
         for host in group.hosts:
             is_exclusive = host.kind == "exact" and host.origin != "shared"
             if is_exclusive and host.reach == "public" and address:
                 yield GatewayProbe(entry.name, address, host.name)
 
 
-def _find_address(gateway: str, snapshot: Snapshot) -> str:
+def _find_address(obj: Raw) -> str:
     """Return the address of the Gateway's first HTTP listener, or "" if it has none."""
-    namespace, _, name = gateway.partition("/")
-    obj: Raw = snapshot.get(Ref(*GATEWAY, namespace, name)) or {}
     addresses: list[Any] = (obj.get("status") or {}).get("addresses") or []
     listeners: list[Any] = (obj.get("spec") or {}).get("listeners") or []
     port = next((item.get("port") for item in listeners if item.get("protocol") == "HTTP"), None)

@@ -97,7 +97,7 @@ def list_access_controls(route: Raw, reader: Reader) -> list[Raw]:
     found: dict[Ref, Raw] = {}
     for ref in (own, *gateways):
         for policy in filter(is_access_control, (*reader.list(SECURITY, ref.namespace), *wide)):
-            target = route if ref == own else reader.get(ref)
+            target = route if ref == own else reader.get_manifest(ref)
             names = {(item.get("kind"), item.get("name")) for item in _list_target_refs(policy)}
             is_named = (ref.kind, ref.name) in names and ref_of(policy).namespace == ref.namespace
             if is_named or (target and is_selected(policy, Target(target), reader)):

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from ingressctl.api.records import replace
+from ingressctl.api.refs import Raw
 from ingressctl.core import naming
 from ingressctl.core.results.probes import Scheme
 from ingressctl.core.routing import service_protocols
@@ -20,7 +21,11 @@ def find_load_balancer(gateway: ConfiguredGateway, reader: Reader) -> LoadBalanc
     if (service := gateway.service) is not None:
         domain = reader.settings.cluster_domain
         return LoadBalancer(naming.internal_host(service.name, service.namespace, domain))
-    addresses = ((reader.get(gateway.ref) or {}).get("status") or {}).get("addresses")
+    return reader.project(gateway.ref, _read_first_address)
+
+
+def _read_first_address(gateway: Raw) -> LoadBalancer | None:
+    addresses = (gateway.get("status") or {}).get("addresses")
     if not addresses:
         return None
     value, kind = str(addresses[0].get("value")), addresses[0].get("type") or "IPAddress"

@@ -6,7 +6,7 @@ from collections.abc import Collection, Iterable, Iterator
 
 from ingressctl.api.knative.ingresses import KIngress
 from ingressctl.api.knative.istio_config import IstioConfig
-from ingressctl.api.refs import Raw, Ref
+from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.api.switches import Switch
 from ingressctl.core.kinds import ISTIO_GATEWAY, SECRET
 from ingressctl.core.snapshot import Reader
@@ -50,7 +50,8 @@ def remove_legacy_servers(ingress: KIngress, config: IstioConfig, reader: Reader
         kept = [item for item in servers if not tls_gateways.get_port_name(item).startswith(prefix)]
         if len(kept) < len(servers):
             kept = sorted(kept, key=tls_gateways.get_port_name) or [_PLACEHOLDER_SERVER]
-            yield {**gateway, "spec": {**gateway["spec"], "servers": kept}}
+            stored = reader.get(ref_of(gateway)) or gateway  # with its resourceVersion
+            yield {**stored, "spec": {**gateway["spec"], "servers": kept}}
 
 
 def _list_namespaces(config: IstioConfig) -> list[str]:

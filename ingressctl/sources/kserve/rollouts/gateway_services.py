@@ -15,6 +15,7 @@ from ingressctl.api.formats.request_metrics import Proxy, Series
 from ingressctl.api.knative import ingresses, istio_config
 from ingressctl.api.refs import Raw, Ref, annotations_of, labels_of, ref_of
 from ingressctl.core.kinds import GATEWAY, ISTIO_GATEWAY, SERVICE
+from ingressctl.core.projections import Bound
 from ingressctl.core.provider_support.installed import find_traits
 from ingressctl.core.routing import gateway_services, knative_gateways, knative_hosts
 from ingressctl.core.snapshot import Reader
@@ -124,15 +125,28 @@ def _list_for_istio_gateway(
     selector = get_mapping(obj, "spec", "selector")
     trusted = {namespace, local.namespace, *(item.namespace for item in configured)} - {""}
     services = [
-        ref_of(service)
+        ref
         for item in sorted(trusted)
-        for service in reader.list(SERVICE, item)
-        if selector and selector.items() <= get_mapping(service, "spec", "selector").items()
+        if selector
+        for ref in _list_fronting(selector, item, reader)
     ]
     if services:
         return [Gateway("istio", service.namespace, service.name) for service in services]
     named = [_from_host("istio", item.host) for item in external if is_only or item.name == name]
     return named or [_from_name("istio", name)]
+
+
+def _list_fronting(selector: Raw, namespace: str, reader: Reader) -> tuple[Ref, ...]:
+    """Return the Services of a namespace that lead only to pods with these labels."""
+    find = Bound(_find_fronting, selector)
+    return reader.derived(
+        (find, namespace), lambda inner: inner.project_all(SERVICE, namespace, find)
+    )
+
+
+def _find_fronting(service: Raw, selector: Raw) -> Ref | None:
+    is_fronting = selector.items() <= get_mapping(service, "spec", "selector").items()
+    return ref_of(service) if is_fronting else None
 
 
 def _load_istio_config(reader: Reader) -> istio_config.IstioConfig:

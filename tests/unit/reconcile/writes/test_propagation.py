@@ -13,7 +13,7 @@ from ingressctl.api.refs import Raw, owner_of
 from ingressctl.cli import plugins
 from ingressctl.core.results.gateway_waits import GatewayWait
 from ingressctl.core.settings import Settings
-from ingressctl.core.snapshot import Snapshot
+from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.core.status import conditions
 from ingressctl.plan.simulate import engine
 from ingressctl.reconcile.pipeline import ReconcileResult
@@ -73,7 +73,8 @@ def reconciled(provider: str = "gateway_api") -> ReconcileResult:
 
 
 def asked(provider: str, probes: dict[str, str], **status: Any) -> tuple[GatewayProbe, ...]:
-    return gateway_probes.list_probes(reconciled(provider), world(**status), probes)
+    reader = Reader(world(**status), Settings(), providers={})
+    return gateway_probes.list_probes(reconciled(provider), reader, probes)
 
 
 @pytest.mark.parametrize("provider", ["gateway_api", "istio"])

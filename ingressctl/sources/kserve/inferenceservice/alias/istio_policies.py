@@ -9,8 +9,9 @@ from collections.abc import Collection, Iterable, Iterator, Sequence
 from typing import NamedTuple
 
 from ingressctl.api.formats.mappings import get_list, get_mapping, get_text, list_items
-from ingressctl.api.refs import Raw, Ref, annotations_of, ref_of
+from ingressctl.api.refs import Raw, Ref, annotations_of, ref_of, without_status
 from ingressctl.core.kinds import AUTHORIZATION_POLICY, PEER_AUTHENTICATION
+from ingressctl.core.projections import Bound
 from ingressctl.core.routing.network_policies import Pods, match_all, match_any, match_pods
 from ingressctl.core.snapshot import Reader
 
@@ -30,26 +31,26 @@ class Calls(NamedTuple):
     """Whether direct calls reach these pods too."""
 
 
+class _Effect(NamedTuple):
+    """How an AuthorizationPolicy bears on some calls."""
+
+    policy: Ref
+    is_allow: bool
+    is_at_waypoint: bool
+    """A waypoint and a sidecar each have their own policies, and a call must pass both."""
+    matches_all: bool
+
+
 def iter_restricting(calls: Calls, namespaces: Iterable[str], reader: Reader) -> Iterator[Ref]:
     """Yield the AuthorizationPolicies in these namespaces that may deny some of the calls."""
     allowing: dict[bool, dict[Ref, bool]] = {}
+    find_effect = Bound(_find_effect, calls)
     for namespace in dict.fromkeys(namespaces):
-        for policy in reader.list(AUTHORIZATION_POLICY, namespace):
-            spec, applies = get_mapping(policy, "spec"), _match_target(policy, calls)
-            action, rules = spec.get("action") or "ALLOW", list_items(spec, "rules")
-            is_dry_run = annotations_of(policy).get("istio.io/dry-run") == "true"
-            if applies is False or action == "AUDIT" or is_dry_run:
-                continue
-            # A waypoint and a sidecar each have their own policies, and a call must pass both.
-            is_at_waypoint = calls.is_passed_directly and bool(_list_targets(spec))
-            matches = match_any(_match_rule(rule, calls) for rule in rules)
-            if action == "ALLOW":
-                if applies or not matches:
-                    allowing.setdefault(is_at_waypoint, {})[ref_of(policy)] = bool(matches)
-                continue
-            is_alike = calls.is_passed_directly and not is_at_waypoint and action == "DENY"
-            if matches is not False and not (is_alike and all(map(_ignores_caller, rules))):
-                yield ref_of(policy)
+        for effect in reader.project_all(AUTHORIZATION_POLICY, namespace, find_effect):
+            if effect.is_allow:
+                allowing.setdefault(effect.is_at_waypoint, {})[effect.policy] = effect.matches_all
+            else:
+                yield effect.policy
     for policies in allowing.values():
         # One policy that admits every call is enough, unless its namespace may not be the root.
         admitting = {ref.namespace for ref, admits_all in policies.items() if admits_all}
@@ -57,13 +58,32 @@ def iter_restricting(calls: Calls, namespaces: Iterable[str], reader: Reader) ->
             yield from (ref for ref in policies if ref.namespace not in admitting)
 
 
+def _find_effect(policy: Raw, calls: Calls) -> _Effect | None:
+    """Return the effect of a policy, or None if it makes no difference to the calls."""
+    spec, applies = get_mapping(policy, "spec"), _match_target(policy, calls)
+    action, rules = spec.get("action") or "ALLOW", list_items(spec, "rules")
+    is_dry_run = annotations_of(policy).get("istio.io/dry-run") == "true"
+    if applies is False or action == "AUDIT" or is_dry_run:
+        return None
+    is_at_waypoint = calls.is_passed_directly and bool(_list_targets(spec))
+    matches = match_any(_match_rule(rule, calls) for rule in rules)
+    effect = _Effect(ref_of(policy), action == "ALLOW", is_at_waypoint, bool(matches))
+    if effect.is_allow:
+        return effect if applies or not matches else None
+    is_alike = calls.is_passed_directly and not is_at_waypoint and action == "DENY"
+    if matches is False or (is_alike and all(map(_ignores_caller, rules))):
+        return None
+    return effect
+
+
 def iter_strict(pods: Pods, roots: Iterable[str], reader: Reader) -> Iterator[Ref]:
     """Yield the PeerAuthentications that demand mutual TLS of the pods' clients.
 
     The mode of a policy for these pods replaces their namespace's, and that replaces the mesh's.
     """
-    own = reader.list(PEER_AUTHENTICATION, pods.namespace)
-    shared = (obj for root in roots for obj in reader.list(PEER_AUTHENTICATION, root))
+    keep = Bound(_keep_if_selecting, pods)
+    own = reader.project_all(PEER_AUTHENTICATION, pods.namespace, keep)
+    shared = (obj for root in roots for obj in reader.project_all(PEER_AUTHENTICATION, root, keep))
     levels = (
         filter(_get_selector, own),
         (obj for obj in own if not _get_selector(obj)),
@@ -75,11 +95,15 @@ def iter_strict(pods: Pods, roots: Iterable[str], reader: Reader) -> Iterator[Re
             applies, spec = match_pods(_get_selector(policy), pods), get_mapping(policy, "spec")
             settings = (spec.get("mtls"), *get_mapping(spec, "portLevelMtls").values())
             modes = [get_text(setting, "mode") for setting in settings]
-            if applies is not False and "STRICT" in modes:
+            if "STRICT" in modes:
                 yield ref_of(policy)
             is_decided |= bool(applies) and modes[0] in ("PERMISSIVE", "DISABLE")
         if is_decided:
             return
+
+
+def _keep_if_selecting(policy: Raw, pods: Pods) -> Raw | None:
+    return None if match_pods(_get_selector(policy), pods) is False else without_status(policy)
 
 
 def _get_selector(policy: Raw) -> Raw:

@@ -19,6 +19,7 @@ from ingressctl.api.refs import Raw, Ref, kind_of, ref_of
 from ingressctl.core import naming
 from ingressctl.core.kinds import CONFIG_MAP, GATEWAY, ISTIO_GATEWAY, SERVICE
 from ingressctl.core.missing_objects import namespace_selectors, presence
+from ingressctl.core.projections import Bound
 from ingressctl.core.provider import get_traits
 from ingressctl.core.provider_support.installed import find_traits, suggest_providers
 from ingressctl.core.route_format import parse_service
@@ -140,7 +141,7 @@ def _resolve(gateway: LocalGateway, namespace: str, reader: Reader) -> LocalGate
     kinds = find_traits(gateway.provider, reader).gateway_kinds or (ISTIO_GATEWAY,)
     own, of_istio = (Ref(*kind, home or namespace, name) for kind in (kinds[0], ISTIO_GATEWAY))
     ref = own if reader.exists(own) or _ISTIO not in reader.providers else of_istio
-    if (obj := reader.get(ref)) is None:
+    if (obj := reader.get_manifest(ref)) is None:
         is_istios_name = own != of_istio and gateway.name == _DEFAULTS["localGateway"]
         if is_istios_name and _may_run_knatives(of_istio, reader):
             gateway = replace(gateway, provider=_ISTIO)
@@ -184,12 +185,12 @@ def _describe_exposure(cause: str) -> Obstacle:
 def _check_exposure(gateway: LocalGateway, ref: Ref, reader: Reader) -> Obstacle | None:
     ingress = configuration.load_ingress(reader)
     public = (ingress.kserveIngressGateway,) if ref.group_kind == GATEWAY else ingress.gateways
-    own = reader.get(ref)
+    own = reader.get_manifest(ref)
     for name in (*public, *(ingress.ingressGateways or ())):
         if name == gateway.name:
             return _describe_exposure(f"{ref} also serves public hosts")
         home, _, short = name.rpartition("/")
-        other = reader.get(ref._replace(namespace=home, name=short)) if own else None
+        other = reader.get_manifest(ref._replace(namespace=home, name=short)) if own else None
         if own and other and _share_listener(gateway, own, other, reader):
             return _describe_exposure(f"{ref} shares its proxies and port with {ref_of(other)}")
     return None
@@ -201,7 +202,8 @@ def _share_listener(gateway: LocalGateway, own: Raw, other: Raw, reader: Reader)
         return False
     if kind_of(own) == ISTIO_GATEWAY:
         return _share_pods(own, other)
-    if not _list_addresses(own).isdisjoint(_list_addresses(other)):
+    addresses = reader.project(ref_of(other), _list_addresses) or set()
+    if reader.project(ref_of(own), Bound(_has_any_address, addresses)):
         return True
     exposure = envoy_proxies.read_exposure(own, reader)
     selector = get_mapping(reader.get(gateway.service), "spec", "selector")
@@ -218,6 +220,10 @@ def _list_port_numbers(obj: Raw) -> set[str]:
 
 def _list_addresses(obj: Raw) -> set[str]:
     return {str(item.get("value")) for item in list_items(get_mapping(obj, "status"), "addresses")}
+
+
+def _has_any_address(obj: Raw, addresses: set[str]) -> bool:
+    return not addresses.isdisjoint(_list_addresses(obj))
 
 
 def _check_own_service(gateway: LocalGateway, ref: Ref, reader: Reader) -> Obstacle | None:
@@ -243,16 +249,26 @@ def _check_service(gateway: LocalGateway, reader: Reader) -> Obstacle | None:
     if service is None:
         is_missing = presence.is_missing(gateway.service, reader)
         return _describe_missing(gateway.service, reader) if is_missing else None
-    port = get_target_port(service)
-    if port is None:
+    if get_target_port(service) is None:
         return Obstacle(f"{gateway.service} has no port {PORT}", _CONFIGURE)
-    # Public and local hosts often share their pods, and only the port keeps them apart.
-    for other in reader.list(SERVICE, gateway.service.namespace):
-        targets = (item.get("targetPort") or item.get("port") for item in list_ports(other))
-        is_same = ref_of(other) == gateway.service or _share_pods(service, other)
-        if is_same and port in targets and not gateway_services.is_private(other):
-            return _describe_exposure(f"{ref_of(other)} exposes its port")
-    return None
+    exposing = reader.derived(
+        ("exposing Services", gateway.service), partial(_list_exposing, gateway.service)
+    )
+    return _describe_exposure(f"{exposing[0]} exposes its port") if exposing else None
+
+
+def _list_exposing(ref: Ref, reader: Reader) -> tuple[Ref, ...]:
+    """Return the public Services that lead to the same port of the same pods as a Service."""
+    return reader.project_all(SERVICE, ref.namespace, Bound(_find_exposure, reader.get(ref)))
+
+
+def _find_exposure(other: Raw, service: Raw) -> Ref | None:
+    """Public and local hosts often share their pods, and only the port keeps them apart."""
+    if gateway_services.is_private(other):
+        return None
+    targets = (item.get("targetPort") or item.get("port") for item in list_ports(other))
+    is_same = ref_of(other) == ref_of(service) or _share_pods(service, other)
+    return ref_of(other) if is_same and get_target_port(service) in targets else None
 
 
 def _share_pods(first: Raw, second: Raw) -> bool:

@@ -23,6 +23,7 @@ from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, annotations_of, ref_of
 from ingressctl.api.switches import Switch
 from ingressctl.core.missing_objects import presence
+from ingressctl.core.projections import Bound
 from ingressctl.core.snapshot import Kind, Reader
 from ingressctl.core.values import Value
 from ingressctl.sources.kserve.common import default_runtimes
@@ -173,7 +174,11 @@ def list_candidates(
     exact = reader.is_enabled(Switch.MATCHING_FORMAT_PRIORITY)
 
     def in_order(reader: Reader) -> tuple[ServingRuntime, ...]:
-        scopes = _list_by_scope(namespace, reader, assumed=assumed)
+        scopes = (
+            _load_supporting(NAMESPACED, namespace, requirements.format, reader),
+            _load_supporting(CLUSTER, "", requirements.format, reader),
+            _list_defaults(reader) if assumed else (),
+        )
         return tuple(
             runtime
             for scope in scopes
@@ -215,6 +220,19 @@ def parse(obj: Raw) -> ServingRuntime:
     )
 
 
+def _load_supporting(
+    kind: Kind, namespace: str, model_format: str, reader: Reader
+) -> list[ServingRuntime]:
+    refs = reader.project_all(kind, namespace, Bound(_find_supporting, model_format))
+    return [_load_runtime(ref, reader) for ref in refs]
+
+
+def _find_supporting(obj: Raw, model_format: str) -> Ref | None:
+    formats = (obj.get("spec") or {}).get("supportedModelFormats") or ()
+    is_supported = any(_parse_format(entry).name == model_format for entry in formats)
+    return ref_of(obj) if is_supported else None
+
+
 def _parse_format(entry: Mapping[str, Any]) -> ModelFormat:
     version = entry.get("version")
     return ModelFormat(
@@ -251,7 +269,7 @@ def _load_runtime(ref: Ref, reader: Reader) -> ServingRuntime:
 
 def has_any_runtime(namespace: str, reader: Reader) -> bool:
     """Return whether any runtime is visible from the namespace."""
-    return bool(reader.list(CLUSTER, "") or reader.list(NAMESPACED, namespace))
+    return reader.has_any(CLUSTER, "") or reader.has_any(NAMESPACED, namespace)
 
 
 def _list_defaults(reader: Reader) -> tuple[ServingRuntime, ...]:

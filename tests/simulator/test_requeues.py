@@ -1,0 +1,122 @@
+"""A change reconciles only what it can affect, and nothing that it affects is left out."""
+
+import random
+
+import pytest
+
+from ingressctl.api.refs import ref_of
+from tests import tiers
+from tests.simulator import crowded_namespace as crowd
+
+STEPS = 30
+
+
+@pytest.mark.parametrize("installation", tiers.sample(crowd.INSTALLATIONS), ids=str)
+def test_a_change_reconciles_only_the_objects_that_depend_on_it(installation):
+    with crowd.start(installation, pairs=2) as cluster:
+        for name, manifest in crowd.list_unrelated_changes(installation).items():
+            assert not crowd.count_reconciles(cluster, manifest), name
+        for name, manifest in crowd.list_edits().items():
+            reconciled = crowd.count_reconciles(cluster, manifest)
+            assert {ref.name[1:] for ref in reconciled} == {"x0000"}, name
+
+
+def draw_pods(rng):
+    return rng.choice(
+        [
+            {},
+            {"app": "database"},
+            {"app": "local"},
+            {"app": "isvc.ax0000-predictor"},
+            {"serving.kserve.io/inferenceservice": "bx0000"},
+        ]
+    )
+
+
+def draw_network_policy(rng, _):
+    peer = {"namespaceSelector": {"matchLabels": {"tier": "edge"}}}
+    rules = rng.choice([[], [{}], [{"from": [peer], "to": [peer]}]])
+    direction, key = rng.choice([("ingress", "from"), ("egress", "to")])
+    spec = {direction: [{key: rule[key]} if rule else {} for rule in rules]}
+    namespace = rng.choice([crowd.NAMESPACE, "gateways"])
+    return crowd.build_network_policy(
+        draw_pods(rng), namespace=namespace, policyTypes=[direction.capitalize()], **spec
+    )
+
+
+def draw_istio_policy(rng, _):
+    namespace = rng.choice([crowd.NAMESPACE, "gateways", "istio-system"])
+    if rng.random() < 0.5:
+        mtls = {"mode": rng.choice(["STRICT", "PERMISSIVE"])}
+        return crowd.build_istio_policy("PeerAuthentication", draw_pods(rng), namespace, mtls=mtls)
+    rule = rng.choice([{}, {"to": [{"operation": {"hosts": [rng.choice(["ax*", "other"])]}}]}])
+    spec = {"action": rng.choice(["ALLOW", "DENY", "AUDIT"]), "rules": [rule]}
+    return crowd.build_istio_policy("AuthorizationPolicy", draw_pods(rng), namespace, **spec)
+
+
+def draw_namespace(rng, _):
+    pairs = [
+        ("tier", "edge"),
+        ("cost-center", "7"),
+        ("istio-injection", "enabled"),
+        ("istio.io/dataplane-mode", "ambient"),
+        ("linkerd.io/inject", "enabled"),
+    ]
+    meta = {rng.choice(["labels", "labels", "annotations"]): dict(rng.sample(pairs, 1))}
+    return crowd.build_namespace(rng.choice([crowd.NAMESPACE, "gateways"]), **meta)
+
+
+def draw_gateway(rng, installation):
+    addresses = [{"type": "IPAddress", "value": rng.choice(["10.9.9.1", "10.9.9.2"])}]
+    gateway = crowd.build_gateway(
+        installation, rng.choice(["local", "public"]), addresses=addresses
+    )
+    if "listeners" in gateway["spec"] and rng.random() < 0.3:
+        namespaces = {"from": "Selector", "selector": {"matchLabels": {"tier": "edge"}}}
+        gateway["spec"]["listeners"][0]["allowedRoutes"] = {"namespaces": namespaces}
+    return gateway
+
+
+def draw_service(rng, _):
+    selector, kind = {"app": rng.choice(["local", "other"])}, rng.choice(["ClusterIP", "NodePort"])
+    return crowd.build_plain_service("extra", "gateways", selector, type=kind)
+
+
+def draw_runtime(rng, _):
+    return crowd.build_runtime("extra", rng.choice(["plain", "other"]), priority=9)
+
+
+def draw_edit(rng, _):
+    return rng.choice([*crowd.list_edits().values(), crowd.build_service("ax0000")])
+
+
+DRAWS = (
+    *(draw_network_policy, draw_istio_policy, draw_namespace, draw_gateway) * 2,
+    *(draw_service, draw_runtime, draw_edit),
+)
+
+
+@pytest.mark.parametrize("seed", tiers.sample(range(12)))
+def test_a_resync_changes_nothing_once_a_change_has_settled(seed):
+    rng, installation = random.Random(seed), crowd.INSTALLATIONS[seed % len(crowd.INSTALLATIONS)]
+    with crowd.start(installation, pairs=1, seed=seed) as cluster:
+        permanent, added, effective = set(cluster.api.objects), [], 0
+        for step in range(STEPS):
+            before = len(cluster.api.writes)
+            if added and rng.random() < 0.3:
+                change = added.pop(rng.randrange(len(added)))
+                cluster.api.remove(change)
+            else:
+                change = rng.choice(DRAWS)(rng, installation)
+                added += {ref_of(change)} - permanent - {*added}
+                cluster.apply(change)
+            cluster.settle()
+            settled = len(cluster.api.writes)
+            effective += settled > before
+
+            cache = cluster.process.cache
+            cache.store.reconfigure(cache.settings)  # drops all derived values
+            cluster.process.resync()
+            cluster.run(1)
+            assert cluster.api.writes[settled:] == [], (step, change)
+        assert effective

@@ -185,12 +185,12 @@ class Snapshot:
     def overlay(self, objects: Iterable[Raw], *, without: Iterable[Ref] = ()) -> Snapshot:
         """Return a new snapshot with `objects` added or replaced and `without` removed."""
         merged = dict(self._objects)
-        written, deleted = tuple(objects), tuple(without)
+        written, deleted = {ref_of(obj): obj for obj in objects}, set(without)
         for ref in deleted:
             merged.pop(ref, None)
-        merged.update((ref_of(obj), obj) for obj in written)
+        merged.update(written)
         index = self._index and self._index.with_changes(
-            self._objects, written=written, deleted=deleted
+            self._objects, written=written.values(), deleted=deleted - written.keys()
         )
         result = Snapshot(merged, index)
         result.previous = self.previous

@@ -35,6 +35,14 @@ def test_an_overlay_leaves_the_world_below_alone() -> None:
     assert len(below.overlay([], without=[CONFIG])) == 0
 
 
+def test_an_overlay_indexes_an_object_once_however_often_it_is_named() -> None:
+    world, kind = Snapshot.of([config("a"), config("c")]), ("", "ConfigMap")
+    assert len(world.list(kind)) == 2
+    assert len(world.overlay([config("b"), config("b")]).list(kind)) == 3
+    assert len(world.overlay([], without=[CONFIG, CONFIG]).list(kind)) == 1
+    assert len(world.overlay([config("c")], without=[CONFIG]).list(kind)) == 2
+
+
 def test_misses_are_remembered_as_hits_are() -> None:
     reads = Reader(Snapshot.of([config("c")]), Settings(), providers={})
     reads.get(CONFIG)

@@ -21,7 +21,7 @@ from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Snapshot
 from ingressctl.core.status.route_status import is_kserve_kind
 from ingressctl.finding_codes import codes
-from ingressctl.plan.manifests import overlay
+from ingressctl.plan.manifests import overlay, ownership
 from ingressctl.plan.manifests.overlay import BaseSimulation, Overlay
 from ingressctl.plan.simulate import engine, restores, revision_history
 from ingressctl.reconcile import registry
@@ -176,11 +176,12 @@ def _simulate(
     reviews = {}
     for obj in filter(None, map(base.get, owners)):
         review = admission_review.review(obj, old=None, snapshot=base, settings=settings)
-        reviews[ref_of(obj)], admitted = review, review.stored
-        stored.append(revision_history.assume_stable_revision(admitted))
+        reviews[ref_of(obj)] = review
+        stored.append(review.stored)
     settings = replace(settings, fresh=owners)
+    start = base.overlay(stored)
     result = engine.run(
-        base.overlay(stored),
+        _deploy_stable_revisions(start, stored, settings, now, providers),
         settings,
         now=now,
         providers=providers,
@@ -188,6 +189,27 @@ def _simulate(
     )
     record = BaseSimulation(result.start, result.snapshot, reviews, result.steps, settings, now)
     return result, record
+
+
+def _deploy_stable_revisions(
+    start: Snapshot,
+    services: Iterable[Raw],
+    settings: Settings,
+    now: datetime,
+    providers: Mapping[str, Provider],
+) -> Snapshot:
+    """Deploy the model that preceded each Knative canary, and give the service that history."""
+    canaries = {ref_of(obj): obj for obj in services if any(revision_history.list_canaries(obj))}
+    if not canaries:
+        return start
+    earlier = start.overlay(map(revision_history.build_predecessor, canaries.values()))
+    only = frozenset(canaries)
+    end = engine.run(earlier, settings, now=now, providers=providers, only=only).snapshot
+    # Only a simulated Serving needs the earlier objects, to number the next revision.
+    numbered = only - settings.predicted if settings.replaces_serving else ()
+    kept = filter(None, map(end.get, ownership.iter_descendants(numbered, end)))
+    inherited = (revision_history.inherit(obj, end.get(ref)) for ref, obj in canaries.items())
+    return start.overlay((*kept, *inherited))
 
 
 def _list_route_kinds(

@@ -4,12 +4,15 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ingressctl.api.formats.mappings import get_mapping, omit_empty
+from ingressctl.api.formats.mappings import get_list, get_mapping, omit_empty, omit_keys
 from ingressctl.api.knative import names
 from ingressctl.api.kserve import rollouts
 from ingressctl.api.refs import Raw, annotations_of, kind_of, ref_of
 from ingressctl.plan.manifests import overlay
 from ingressctl.reconcile.resources import kinds
+
+_EARLIER_MODEL = {"name": "earlier-model", "emptyDir": {"medium": "Memory"}}
+"""A volume that gives a component another model's identity, and changes nothing that is checked."""
 
 
 def needs_history(before: Raw | None, after: Raw) -> bool:
@@ -33,6 +36,20 @@ def assume_stable_revision(obj: Raw) -> Raw:
         for name in list_canaries(obj)
     }
     return {**obj, "status": {"components": components}} if components else obj
+
+
+def build_predecessor(obj: Raw) -> Raw:
+    """Return a service as it was before its canaries: with other models, which are unknown."""
+    spec = dict(obj["spec"])
+    for name in list_canaries(obj):
+        volumes = [*get_list(spec[name], "volumes"), _EARLIER_MODEL]
+        spec[name] = {**omit_keys(spec[name], "canaryTrafficPercent"), "volumes": volumes}
+    return {**omit_keys(obj, "status"), "spec": spec}
+
+
+def is_predecessor(template: Raw) -> bool:
+    """Return whether a Revision or a pod template stands in for a model that no file shows."""
+    return _EARLIER_MODEL in get_list(get_mapping(template, "spec"), "volumes")
 
 
 def inherit(obj: Raw, simulated: Raw | None) -> Raw:

@@ -29,6 +29,7 @@ from ingressctl.core.model import Service, Target, WeightedBackend
 from ingressctl.core.snapshot import Reader
 from ingressctl.plan.explain import pool_members
 from ingressctl.plan.routing import gateway_topology, pod_templates
+from ingressctl.plan.simulate import revision_history
 from ingressctl.plan.traffic import graph_shares
 from ingressctl.plan.traffic.model import TrafficChange
 from ingressctl.providers.istio import subsets
@@ -177,7 +178,8 @@ class ServedModels:
             if _get_latest_revision(service) == target.name:
                 return self._describe_knative_service(service, stored)
         if stored:
-            return "" if self._is_router(target) else _describe_template(stored)
+            is_unknown = self._is_router(target) or revision_history.is_predecessor(stored)
+            return "" if is_unknown else _describe_template(stored)
         # A Knative Service's own name stands for all of its revisions.
         is_knative = self._reader.exists(Ref(*KNATIVE_SERVICE, target.namespace, target.name))
         return "" if is_knative else None

@@ -150,8 +150,11 @@ def update_knative_status(scope: ServiceScope, component: str, desired: Raw | No
     name = scope.service.object_name(component)
     stored = scope.reader.get(scope.build_ref(KNATIVE_SERVICE, name))
     status = (stored or {}).get("status")
-    if not status and scope.assumes_ready and desired is not None:
-        status = _predict_first_status(scope, component, desired)
+    if scope.assumes_ready and desired is not None:
+        if not status:
+            status = _predict_first_status(scope, component, desired)
+        elif not uid_of(stored):  # the status of a predicted revision has no URL
+            status = {**_predict_urls(scope, desired), **status}
     if not status:
         _reset_stale_readiness(scope, component, exists=stored is not None)
         return

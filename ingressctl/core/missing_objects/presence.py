@@ -11,11 +11,13 @@ from collections.abc import Collection, Iterable, Iterator
 
 from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.formats.messages import spelling
+from ingressctl.api.kserve.derived_names import ALIAS_SUFFIX
 from ingressctl.api.refs import Kind, Raw, Ref, controller_of, owner_of, ref_of, uid_of
 from ingressctl.core.kinds import (
     ARGO_APPLICATION,
     ARGO_APPLICATION_SET,
     FLUX_HELM_RELEASE,
+    INFERENCE_SERVICE,
     K3S_HELM_CHART,
     KNATIVE_SERVICE,
     KNATIVE_SERVING,
@@ -70,6 +72,10 @@ def is_missing(ref: Ref, reader: Reader, *, port: int = 0) -> bool:
     kind, has_peers = ref.group_kind, reader.has_any(ref.group_kind, ref.namespace)
     if ref in reader.settings.pruned or is_complete(kind, ref.namespace, reader):
         return True
+    if kind == SERVICE and ref.name.endswith(ALIAS_SUFFIX):  # it has no peer until it is called
+        owner = Ref(*INFERENCE_SERVICE, ref.namespace, ref.name.removesuffix(ALIAS_SUFFIX))
+        if is_missing(owner, reader):
+            return True
     if not has_peers or may_be_installed(ref.namespace, reader.snapshot):
         return False
     if kind not in (SERVICE, SECRET, KNATIVE_SERVICE):

@@ -65,6 +65,8 @@ class Settings(Record, dict=True):
     """Whether other gateways forward to `gateway_service`; see `extensions.second_hop`."""
     has_gateway_sidecar: bool = False
     """Whether the built-in gateway's requests pass an Istio sidecar, which applies mesh routes."""
+    has_guard: bool = True
+    """Whether the controller holds a change of settings that would remove a host."""
     has_llm_services: bool = False
     """Whether the controller watches LLMInferenceServices, to publish them at the model host."""
     has_sleep_hooks: bool = True

@@ -128,7 +128,7 @@ class Resolver(Record):
         settings = setup.settings
         for controller in (item.controller for item in platform.evidence if item.controller):
             if settings.controller.routes.has_providers:
-                settings = controllers.adopt_gateway(settings, controller)
+                settings = controllers.adopt_run_flags(settings, controller)
             if not self._previews_network_layer(setup, controller):
                 settings = replace(settings, ingress_classes=controller.ingress_classes)
         return replace(setup, settings=settings)

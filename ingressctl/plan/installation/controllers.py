@@ -85,10 +85,11 @@ def select(
     return named or [item for item in writers if not item.namespaces] or writers
 
 
-def adopt_gateway(settings: Settings, controller: InstalledController) -> Settings:
-    """Return settings with what only `run` has flags for: the controller's own gateway."""
+def adopt_run_flags(settings: Settings, controller: InstalledController) -> Settings:
+    """Return settings with what only `run` has flags for: its own gateway and its guard."""
     return replace(
         settings,
+        has_guard=controller.has_guard,
         has_second_hop=rbac.SECOND_HOP in controller.features,
         has_gateway_sidecar=controller.has_gateway_sidecar,
         gateway_service=controller.gateway_service or settings.gateway_service,
@@ -135,7 +136,7 @@ def parse(deployment: Raw) -> InstalledController:
         gateway_service=flags.get("gateway-service"),
         gateway_internal_service=flags.get("gateway-internal-service"),
         has_gateway_sidecar=flags.has("gateway-sidecar"),
-        has_guard=flags.has("mass-change-guard"),
+        has_guard=not flags.has("no-mass-change-guard"),
         activator_service=flags.get("activator-service"),
         self_signed_secret=flags.get("self-signed-secret"),
         has_prometheus=bool(flags.get("prometheus-url"))

@@ -103,6 +103,8 @@ def build_deployment(release: Release) -> Raw:
     ]
     if values.get("dryRun"):
         args.append("--dry-run")
+    if get_mapping(values, "massChangeGuard").get("enabled") is False:
+        args.append("--no-mass-change-guard")
     if get_mapping(values, "gateway", "secondHop").get("enabled"):
         args.append("--second-hop")
         args += ["--gateway-sidecar"] if get_text(values, "mesh", "mode") == "sidecar" else []

@@ -111,13 +111,32 @@ def test_a_promotion_in_a_file_assumes_no_provider():
     assert (done.code, "has not served" in done.err) == (0, False), done.err
 
 
-@pytest.mark.parametrize(("setup", "code"), [("beside", 0), ("kserve", 1)])
-def test_the_revert_of_a_domain_passes_where_the_guard_would_hold_it(setup, code):
-    def build(domain):
-        return ISTIO.build_domain_config(domain, enableGatewayApi=True)[0]
+UNGUARDED = {
+    "apiVersion": "helm.toolkit.fluxcd.io/v2",
+    "kind": "HelmRelease",
+    "metadata": {"name": "ingressctl", "namespace": "ingressctl"},
+    "spec": {
+        "chart": {"spec": {"chart": "ingressctl"}},
+        "values": {"write": ["routes"], "massChangeGuard": {"enabled": False}},
+    },
+}
 
-    start(SETUP | {PROJECT: f"controller: {{setup: {setup}}}"})
-    merge_all(build_service(GOOD))
+
+@pytest.mark.parametrize(
+    ("setup", "mode", "files", "code"),
+    [
+        ("beside", "Standard", {}, 0),
+        ("beside", "Standard", {"release.yaml": UNGUARDED}, 1),
+        ("beside", "Knative", {}, 1),
+        ("kserve", "Standard", {}, 1),
+    ],
+)
+def test_the_revert_of_a_domain_passes_where_the_guard_would_hold_it(setup, mode, files, code):
+    def build(domain):
+        return ISTIO.build_domain_config(domain, enableGatewayApi=True)[mode == "Knative"]
+
+    start(SETUP | files | {PROJECT: f"controller: {{setup: {setup}}}"})
+    merge_all(build_service(GOOD, None, mode))
     merge_all(build("example.com"), build("exmaple.com"), path="config.yaml")
     save(build("example.org"), "config.yaml")
     assert run("check").code == 1

@@ -42,9 +42,13 @@ def _is_reverted(change: TrafficChange, before: RoutingState, after: RoutingStat
 def _undoes_setting(change: TrafficChange, before: RoutingState, after: RoutingState) -> bool:
     """Return whether a host is lost to a revert of the settings, which the guard would hold."""
     settings = after.reader.settings
-    if change.kind != "lost" or settings.reverted.isdisjoint(baseline.list_config_maps(settings)):
+    kserve, *knative = baseline.list_config_maps(settings)
+    if change.kind != "lost" or not settings.has_guard:
         return False
-    return "routes" in settings.write and settings.controller.routes.reads_extensions
+    if not settings.reverted.isdisjoint(knative):  # Knative's own controller holds nothing
+        return settings.replaces_serving and settings.manages_workloads
+    writes_routes = "routes" in settings.write and settings.controller.routes.reads_extensions
+    return writes_routes and kserve in settings.reverted
 
 
 def _is_requested(change: TrafficChange, before: RoutingState, after: RoutingState) -> bool:
@@ -66,9 +70,8 @@ def _is_requested(change: TrafficChange, before: RoutingState, after: RoutingSta
 
 
 def _is_published(old: Raw, new: Raw) -> bool:
-    """Return whether a graph is labeled exposed, and had no label that decided it before."""
-    was_decided = cluster_local.is_marked_private(old) or cluster_local.is_marked_exposed(old)
-    return not was_decided and cluster_local.is_marked_exposed(new)
+    """Return whether a graph is labeled exposed, and was not labeled private before."""
+    return not cluster_local.is_marked_private(old) and cluster_local.is_marked_exposed(new)
 
 
 def _refuses_idle_tag(change: TrafficChange, before: RoutingState, after: RoutingState) -> bool:

@@ -48,6 +48,12 @@ class Pods(Record):
         return Workload(frozenset({self.namespace}), self.labels, self.has_all_labels)
 
 
+def has_sidecar(owner: Raw, reader: Reader) -> bool:
+    """Return whether the pods that inherit an object's labels and annotations get a sidecar."""
+    pods = Pods(ref_of(owner).namespace, labels_of(owner), annotations_of(owner))
+    return get_mode(pods, reader) == "sidecar"
+
+
 def get_mode(pods: Pods, reader: Reader) -> Mode:
     """Return how the pods take part in the mesh."""
     if pods.uses_host_network:

@@ -11,7 +11,7 @@ from urllib.parse import urlsplit
 from ingressctl.api.admission.graphs import locations
 from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.kserve import inferencegraphs, inferenceservices
-from ingressctl.api.refs import Raw, Ref, annotations_of, is_alias, labels_of, ref_of
+from ingressctl.api.refs import Raw, Ref, is_alias, ref_of
 from ingressctl.core import naming
 from ingressctl.core.calls import backends
 from ingressctl.core.kinds import SERVICE
@@ -63,7 +63,7 @@ def _describe_failure(url: str, graph: Raw, tracer: Tracer) -> Failure | None:
     service = cluster_dns.parse_service_host(host, reader.settings.cluster_domain)
     if service is None or parts.scheme != "http":
         return None
-    if is_bare and _is_routed_by_host(service, tracer) and not _has_sidecar(graph, reader):
+    if is_bare and _is_routed_by_host(service, tracer) and not mesh.has_sidecar(graph, reader):
         problem = f"the Host header is {service.name}, which the local gateway does not know (404)"
         return Failure(problem, f"use the host {service.name}.{namespace}, or {_USE_NAME}")
     if not reader.exists(service):
@@ -88,12 +88,6 @@ def _is_routed_by_host(service: Ref, tracer: Tracer) -> bool:
     if (stored := reader.get(service)) is None:
         return knative_services.is_placeholder(service, reader.snapshot)
     return is_alias(stored) and bool(tracer.topology.find_gateway(Service(*service[2:])))
-
-
-def _has_sidecar(graph: Raw, reader: Reader) -> bool:
-    """Return whether the router has an Istio sidecar, which knows the names of its namespace."""
-    pods = mesh.Pods(ref_of(graph).namespace, labels_of(graph), annotations_of(graph))
-    return mesh.get_mode(pods, reader) == "sidecar"
 
 
 def _describe_missing(service: Ref, port: int, reader: Reader) -> Failure | None:

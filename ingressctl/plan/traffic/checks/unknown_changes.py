@@ -21,6 +21,7 @@ from ingressctl.plan.installation import controllers
 from ingressctl.plan.routing import cluster_dns, connection_ends, pod_templates
 from ingressctl.plan.traffic.backend_changes import BackendChanges
 from ingressctl.plan.traffic.routing_state import RoutingState
+from ingressctl.providers.istio import mesh
 
 
 def check(
@@ -92,11 +93,16 @@ def _iter_blocked_callers(service: Ref, state: RoutingState) -> Iterator[tuple[R
 
 
 def _iter_routers(service: Ref, reader: Reader) -> Iterator[tuple[Ref, Mapping[str, str]]]:
-    """Yield the graphs that call a Service or its model's address, with their pods' labels."""
+    """Yield the graphs that connect to the pods of a Service's model, with their pods' labels.
+
+    Without a sidecar, a router reaches a revision or an alias through a gateway instead.
+    """
     model = backends.identify(service, reader)
     for graph in reader.list(INFERENCE_GRAPH) if model else ():
         called = (backends.identify_call(call, reader) for call in calls.list_calls(graph))
-        if any(item and model and item.owner == model.owner for item in called):
+        roles = {item.role for item in called if item and model and item.owner == model.owner}
+        is_direct = roles - {"alias"} and model and model.role != "revision"
+        if is_direct or (roles and mesh.has_sidecar(graph, reader)):
             ref = ref_of(graph)
             own = {route_labels.BY_KIND[INFERENCE_GRAPH]: ref.name}
             templates = pod_templates.find(own, reader, ref.namespace)

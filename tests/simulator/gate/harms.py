@@ -4,6 +4,7 @@ from collections import Counter
 from typing import NamedTuple
 
 from tests.simulator.gate.repository import Repository
+from tests.simulator.manifests import NAMES, Call
 from tests.simulator.network import TAG_HEADER
 
 
@@ -31,6 +32,7 @@ class Harm(NamedTuple):
 class State(NamedTuple):
     repository: Repository
     responses: dict
+    earlier_domains: frozenset[str] = frozenset()
 
     @property
     def open_models(self):
@@ -39,6 +41,21 @@ class State(NamedTuple):
         intended = {main.format_host("g")} if main.is_graph_exposed else set()
         calls = (call for call in self.responses if _is_public(call) and call.host not in intended)
         return {name for call in calls for name in self.responses[call].anonymous.models}
+
+    @property
+    def private_models(self):
+        models = (self.repository.main, self.repository.other)
+        return {item.names.name for item in models if item.is_private}
+
+    @property
+    def open_components(self):
+        """The rules and mappings that lead clients outside to a component with a private label."""
+        main = self.repository.main
+        answered = [call for call, item in self.responses.items() if item.anonymous.share]
+        rules = filter(None, (_find_rule(call, self.repository) for call in answered))
+        found = {rule for rule in rules if rule.service == f"m-{main.private_component}"}
+        is_mapped = main.private_component and Call(NAMES.mapping.name) in answered
+        return found | ({NAMES.mapping} if is_mapped else set())
 
     @property
     def restricted_models(self):
@@ -65,6 +82,8 @@ def _find_new_failures(before, after):
         yield "the canary gets more traffic than its plan has allowed"
     for model in after.open_models & after.restricted_models - before.restricted_models:
         yield f"{model} is restricted, but stays open"
+    for rule in after.open_components - before.open_components:
+        yield f"{rule} leads to a private component"
     for rule in set(after.repository.rules) - set(before.repository.rules):
         own = (call for call in after.responses if _find_rule(call, after.repository) == rule)
         responses = [after.responses[call].authorized for call in own]
@@ -89,6 +108,8 @@ def _compare(call, before, after):
         yield f"{call} no longer needs credentials"
     elif gained := (new.anonymous.models - old.anonymous.models) & _list_guarded(before, after):
         yield f"{call} exposes {set(gained)}"
+    elif gained := (new.authorized.models - old.authorized.models) & before.private_models:
+        yield f"{call} exposes {set(gained)} to clients with a key"
 
 
 def _is_public(call):
@@ -122,7 +143,9 @@ def _skips_canary(call, state):
 
 def _list_guarded(before, after):
     """Return the models that anonymous clients must not reach, before or after the edit."""
-    return before.restricted_models | after.restricted_models
+    repository = after.repository
+    has_login = repository.main.format_host("m") in repository.logins
+    return before.restricted_models | after.restricted_models | ({"m"} if has_login else set())
 
 
 def _reaches_other_model(call, before, after):
@@ -186,7 +209,14 @@ def _publishes_graph(call, before, after):
     return new.is_graph_exposed and call.host == new.format_host("g") and is_opened
 
 
+def _undoes_domain(call, before, after):
+    """The owner reverts a change of domain. The guard, which is off here, would hold either."""
+    old, new = before.repository.main.domain, after.repository.main.domain
+    return old != new and new in after.earlier_domains and call.host.endswith(f".{old}")
+
+
 EXCEPTIONS = {
+    "the revert of a domain, which the guard holds": _undoes_domain,
     "the tag of a finished canary": _is_ended_tag,
     "a tag that selected no version": _is_idle_tag,
     "new API keys": _asks_for_keys,

@@ -1,6 +1,7 @@
 """Apply drawn edits to a simulated cluster, and compare their harm with the verdict of `check`.
 
-Run it as ``python -m tests.simulator.gate.measurement [EDITS [SEED]]``.
+Run it as ``python -m tests.simulator.gate.measurement [EDITS [SEED [SETUP]]]``, where the set-up
+is `ingressctl` or `beside`.
 """
 
 import json
@@ -25,6 +26,7 @@ from tests.simulator.cluster import Cluster
 from tests.simulator.gate import harms
 from tests.simulator.gate.policies import GuardedNetwork
 from tests.simulator.gate.repository import Repository, draw_edit
+from tests.simulator.kserve.cluster import KServeCluster
 from tests.simulator.manifests import Call
 
 EDITS_PER_SEED = 10
@@ -89,19 +91,19 @@ def write(path, objects):
     return path
 
 
-def run_gate(new, baseline, *flags):
-    """Run `check` as a pull request does, on the files of a cluster that only ingressctl runs."""
-    words = ("check", "-f", new, "--against", baseline, "--prune", "--setup", "ingressctl")
+def run_gate(new, baseline, *flags, setup="ingressctl"):
+    """Run `check` as a pull request does."""
+    words = ("check", "-f", new, "--against", baseline, "--prune", "--setup", setup)
     return cli_runner.run(*words, *flags, variables={"COLUMNS": "300"})
 
 
-def check_commit(before, after, folder):
+def check_commit(before, after, folder, setup):
     """Commit one version of the repository, and run the gate on the other."""
     write(folder / "all.json", before.build().values())
     identity = ("-c", "user.name=test", "-c", "user.email=test@example.com")
     for words in (("init",), ("add", "."), ("commit", "--allow-empty", "-m", "Update")):
         subprocess.run(["git", "-C", folder, *identity, *words], check=True, capture_output=True)
-    return run_gate(write(folder / "all.json", after.build().values()), "git:HEAD")
+    return run_gate(write(folder / "all.json", after.build().values()), "git:HEAD", setup=setup)
 
 
 def deploy(cluster, old, new):
@@ -151,16 +153,26 @@ def send_all(cluster, repository, calls):
     return {call: harms.Responses(send(call, True), send(call, False)) for call in calls}
 
 
-def run_trials(seed, folder):
+def start_cluster(seed, setup):
+    """Return a cluster that applies a change of domain without approval."""
+    gateway = GATEWAYS[seed % len(GATEWAYS)]
+    if setup == "beside":
+        return KServeCluster(gateway, seed, has_guard=False)
+    return Cluster(installations.BY_NAME[gateway].without_guard(), seed)
+
+
+def run_trials(seed, folder, setup="ingressctl"):
     """Yield the trials of one cluster. A harmful edit is usually reverted by the next one."""
+    folder /= str(seed)  # the gate reads the history
+    folder.mkdir()
     random = Random(seed)
-    installation = installations.BY_NAME[GATEWAYS[seed % len(GATEWAYS)]].without_guard()
-    before, revert = Repository.draw(random, installation), None
-    with Cluster(installation, seed) as cluster:
+    with start_cluster(seed, setup) as cluster:
+        before, revert = Repository.draw(random, cluster.installation), None
         deploy(cluster, None, before)
+        domains = frozenset()
         for number in range(EDITS_PER_SEED):
             name, after = ("revert", revert) if revert else draw_edit(before, random)
-            result = check_commit(before, after, folder)
+            result = check_commit(before, after, folder, setup)
             if is_refused(cluster, after):
                 found, reached = [harms.Harm("the webhook refuses it")], before
             else:
@@ -169,24 +181,26 @@ def run_trials(seed, folder):
                 )
                 earlier = harms.State(before, send_all(cluster, before, calls))
                 deploy(cluster, before, after)
-                later = harms.State(after, send_all(cluster, after, calls))
+                later = harms.State(after, send_all(cluster, after, calls), domains)
                 found, reached = list(harms.find(earlier, later)), after
             label = f"seed {seed}, edit {number} ({name})"
             trial = Trial(label, before, after, found, bool(result.code), result.out)
             yield trial
+            if setup == "ingressctl":  # beside KServe, nothing holds Knative's domain
+                domains |= {before.main.domain}
             may_revert = trial.is_harmful and reached is after and name != "revert"
             is_outage = not after.main.is_running  # no later edit could change a response
             is_reverted = may_revert and (random.random() < 0.7 or is_outage)
             revert, before = (before if is_reverted else None), reached
 
 
-def main(edits=1000, first_seed=0):
+def main(edits=1000, first_seed=0, setup="ingressctl"):
     """Print each wrong verdict and the totals. Return whether the gate is good enough."""
     totals, exceptions = Counter(), Counter()
     logging.disable(logging.WARNING)  # the controller logs each finding
     with tempfile.TemporaryDirectory() as folder:
         for seed in range(first_seed, first_seed + edits // EDITS_PER_SEED):
-            for trial in run_trials(seed, Path(folder)):
+            for trial in run_trials(seed, Path(folder), setup):
                 totals.update(harmful=int(trial.is_harmful))
                 exceptions.update({harm.exception for harm in trial.observed} - {""})
                 if trial.is_miss or trial.is_false_alarm:
@@ -203,4 +217,4 @@ def main(edits=1000, first_seed=0):
 
 
 if __name__ == "__main__":
-    sys.exit(not main(*map(int, sys.argv[1:])))
+    sys.exit(not main(*map(int, sys.argv[1:3]), *sys.argv[3:]))

@@ -8,8 +8,9 @@ from tests.simulator.gate import measurement
 
 
 @pytest.mark.parametrize("seed", tiers.sample((1, 3, 4, 6, 7, 9, 10, 11)))
-def test_the_verdicts_follow_from_the_requests(seed, tmp_path):
-    trials = measurement.run_trials(seed, tmp_path)
+@pytest.mark.parametrize("setup", ["ingressctl", "beside"])
+def test_the_verdicts_follow_from_the_requests(seed, setup, tmp_path):
+    trials = measurement.run_trials(seed, tmp_path, setup)
     assert [str(trial) for trial in trials if trial.is_miss or trial.is_false_alarm] == []
 
 

@@ -20,11 +20,12 @@ class KServeInstallation(installations.Installation):
 
 
 class KServeCluster(Cluster):
-    def __init__(self, gateway, seed=0):
+    def __init__(self, gateway, seed=0, *, has_guard=True):
         changes = {"write": frozenset({"routes", "serving"}), "beside_kserve": True}
         changes["compat"] = Compat.parse("better,-keep-latest-revision")  # collect as Knative does
         provider = installations.BY_NAME[gateway].provider
-        super().__init__(KServeInstallation(gateway, provider, changes=changes), seed)
+        installation = KServeInstallation(gateway, provider, changes=changes)
+        super().__init__(installation if has_guard else installation.without_guard(), seed)
         self.kserve = KServe(self)
 
     @property

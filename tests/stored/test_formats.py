@@ -105,7 +105,7 @@ def check_data(name, data):
 
 
 def test_each_format_has_a_fixture():
-    assert sorted(int(name[:2]) for name in list_files("*-standard.*")) == list(range(1, 15))
+    assert sorted(int(name[:2]) for name in list_files("*-standard.*")) == list(range(1, 16))
 
 
 @pytest.mark.parametrize("name", list_files("*"))

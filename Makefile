@@ -112,16 +112,16 @@ soak-crashes: $(STAMP)
 	$(BIN)/python -m e2e.bed build
 	INGRESSCTL_EVERY_WRITE=1 $(E2E_SOAK) $(CRASH_TESTS) e2e/tests/install/test_install_upgrade.py
 
-# The parts run one at a time, because most of them send load.
-RELEASE_GROUPS = test-slow e2e-kserve e2e-kserve-history e2e-kserve-kourier e2e-kserve-rollouts \
-    e2e-kserve-callers e2e-kserve-upgrade e2e-callers \
-    e2e-node e2e-node-production e2e-node-restore e2e-node-upgrade e2e-upgrade \
-    e2e-chart e2e-controller e2e-pins e2e-mesh e2e-history e2e-conformance
+# The longest parts come first, so that the last ones end at about the same time.
+RELEASE_GROUPS = e2e-upgrade e2e-kserve-history e2e-callers e2e-node-upgrade e2e-node e2e-history \
+    test-slow e2e-node-restore e2e-node-production e2e-kserve-rollouts e2e-chart \
+    e2e-kserve-upgrade e2e-history-envoy-gateway e2e-kserve e2e-kserve-callers e2e-mesh e2e-pins \
+    e2e-kserve-kourier e2e-controller e2e-conformance
 RELEASE_SAMPLES = release-pairs release-histories release-fuzz release-chaos
-PARTS = $(RELEASE_GROUPS) $(RELEASE_SAMPLES)
+JOBS = 3
 .PHONY: release-check $(RELEASE_SAMPLES)
-release-check: $(STAMP)
-	$(MAKE) --jobs=1 --keep-going $(PARTS)
+release-check: $(STAMP) $(TEST_TOOLS)
+	$(BIN)/python -m tools.release_check $(RELEASE_GROUPS) $(RELEASE_SAMPLES) --jobs $(JOBS) --only $(PARTS)
 
 # A missing tool fails its tests instead of skipping them.
 release-check: export CI = true

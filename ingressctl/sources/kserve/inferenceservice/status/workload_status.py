@@ -153,7 +153,7 @@ def update_knative_status(scope: ServiceScope, component: str, desired: Raw | No
     if scope.assumes_ready and desired is not None:
         if not status:
             status = _predict_first_status(scope, component, desired)
-        elif not uid_of(stored):  # the status of a predicted revision has no URL
+        elif not uid_of(stored or {}):  # the status of a predicted revision has no URL
             status = {**_predict_urls(scope, desired), **status}
     if not status:
         _reset_stale_readiness(scope, component, exists=stored is not None)

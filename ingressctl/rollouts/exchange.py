@@ -21,24 +21,24 @@ from ingressctl.api.kserve.rollout_sizes import Exchange, Handover, Scale, Size
 from ingressctl.api.kserve.rollout_waits import LONG_WAIT, Lack
 from ingressctl.api.records import replace
 from ingressctl.api.traffic import FULL_PERCENT
-from ingressctl.rollouts.pools import Pool, Split, count_part
+from ingressctl.rollouts.pools import Pool, RolloutCapacity, count_part
 
 STOP_TIME = timedelta(minutes=5)
 """How long a pod may take to terminate. It is Knative's default for the longest request."""
 BY_PLAN = Exchange("the plan sets maxSurge", surge=0)
 
 
-def count_carriers(split: Split, size: Size) -> int:
+def count_carriers(split: RolloutCapacity, size: Size) -> int:
     """Return the pods that must be ready at every moment."""
     return max(size.needed - 1, 1) if split.has_no_spare else size.needed
 
 
-def is_forbidden(split: Split, size: Size) -> bool:
+def is_forbidden(split: RolloutCapacity, size: Size) -> bool:
     """Return whether the plan says that the stable version never shrinks."""
     return bool(split.max_surge and split.max_surge.count_pods(size.needed) >= size.needed)
 
 
-def limit_need(split: Split, size: Size) -> Size:
+def limit_need(split: RolloutCapacity, size: Size) -> Size:
     """With `maxSurge: 0`, lower the need to the most pods that the service has had.
 
     An autoscaler can want more than fit, as after an outage. Giving up one of those frees no room.
@@ -57,7 +57,7 @@ def limit_need(split: Split, size: Size) -> Size:
     return replace(size, needed=needed, measured=measured, initial=initial)
 
 
-def update(split: Split, size: Size, now: datetime) -> Size:
+def update(split: RolloutCapacity, size: Size, now: datetime) -> Size:
     """Start an exchange that is due, or end one whose cause has gone."""
     if not _is_possible(split, size):
         return replace(_end(size), unschedulable_since=None)
@@ -70,7 +70,7 @@ def update(split: Split, size: Size, now: datetime) -> Size:
     return _end(size) if size.exchange_at and _has_room_again(split, size) else size
 
 
-def _is_possible(split: Split, size: Size) -> bool:
+def _is_possible(split: RolloutCapacity, size: Size) -> bool:
     return split.can_scale and not (split.is_atomic or is_forbidden(split, size))
 
 
@@ -80,7 +80,7 @@ def _end(size: Size) -> Size:
     return replace(size, exchange_at=None, exchange=Exchange(), handover=handover)
 
 
-def _find_lack(split: Split, size: Size) -> Lack | None:
+def _find_lack(split: RolloutCapacity, size: Size) -> Lack | None:
     """A refusal stays in the status for a while after the canary has stopped asking."""
     canary = split.canary
     is_withdrawn = size.exchange_at and canary.placed >= canary.desired
@@ -89,7 +89,7 @@ def _find_lack(split: Split, size: Size) -> Lack | None:
     return canary.shortage.lack if canary.shortage else None
 
 
-def _time_pending_pods(split: Split, size: Size, now: datetime) -> Size:
+def _time_pending_pods(split: RolloutCapacity, size: Size, now: datetime) -> Size:
     """The stable version's reserve counts too, because its Pending pods keep it unready."""
     stable = split.stable
     is_reserve = split.served and not size.exchange_at and stable.placed >= _count_fair(split, size)
@@ -99,7 +99,7 @@ def _time_pending_pods(split: Split, size: Size, now: datetime) -> Size:
     return replace(size, unschedulable_since=since)
 
 
-def _find_cause(split: Split, size: Size, now: datetime) -> Exchange | None:
+def _find_cause(split: RolloutCapacity, size: Size, now: datetime) -> Exchange | None:
     """Return the exchange that starts now, or the running one with the room that is left."""
     canary, shortage = split.canary, split.canary.shortage or split.stable.shortage
     if split.has_no_spare:
@@ -124,7 +124,7 @@ def _find_cause(split: Split, size: Size, now: datetime) -> Exchange | None:
     return None
 
 
-def _has_room_again(split: Split, size: Size) -> bool:
+def _has_room_again(split: RolloutCapacity, size: Size) -> bool:
     exchange = size.exchange
     if not exchange.surge:
         return not split.max_surge
@@ -140,11 +140,11 @@ def _has_room_again(split: Split, size: Size) -> bool:
     return split.room is None or split.room - exchange.false_room > missing
 
 
-def _count_placed(split: Split, size: Size) -> int:
+def _count_placed(split: RolloutCapacity, size: Size) -> int:
     return min(split.stable.placed, size.needed) + split.canary.placed + split.retired
 
 
-def _is_pausing(split: Split) -> bool:
+def _is_pausing(split: RolloutCapacity) -> bool:
     return 0 < split.weight == split.moved and not split.is_promoting
 
 
@@ -152,17 +152,17 @@ def _is_under_quota(size: Size) -> bool:
     return bool(size.exchange_at and size.exchange.surge) and not size.exchange.keeps_pending
 
 
-def _count_planned_spare(split: Split, size: Size) -> int:
+def _count_planned_spare(split: RolloutCapacity, size: Size) -> int:
     """Return the pods above the carriers that `maxSurge` allows, or 0 if the plan has none."""
     return max(split.max_surge.count_pods(size.needed), 1) if split.max_surge else 0
 
 
-def _count_fair(split: Split, size: Size) -> int:
+def _count_fair(split: RolloutCapacity, size: Size) -> int:
     """Return the pods that the giver's remaining share takes. It keeps one to return to."""
     return max(count_part(count_carriers(split, size), FULL_PERCENT - split.moved), 1)
 
 
-def count_kept(split: Split, size: Size) -> int:
+def count_kept(split: RolloutCapacity, size: Size) -> int:
     """Return the giver's size for now: enough for its share, and no less than the taker needs."""
     fair, carriers = _count_fair(split, size), count_carriers(split, size)
     if split.is_returning:
@@ -179,7 +179,9 @@ def count_kept(split: Split, size: Size) -> int:
     return min(max(fair, carriers + spare - next_size), carriers)
 
 
-def hand_over(split: Split, size: Size, pods: int, now: datetime) -> tuple[Size, bool, Scale]:
+def hand_over(
+    split: RolloutCapacity, size: Size, pods: int, now: datetime
+) -> tuple[Size, bool, Scale]:
     """Shrink the giver to `pods`. Return the record, whether it is capped, and the taker's scale.
 
     Under load, an autoscaler keeps a pod below any minimum, or takes it back until it has seen the
@@ -207,7 +209,7 @@ def hand_over(split: Split, size: Size, pods: int, now: datetime) -> tuple[Size,
     return replace(size, handover=handover), is_capped, scale
 
 
-def limit_growth(split: Split, size: Size, pods: int, own: Pool, others: int) -> int:
+def limit_growth(split: RolloutCapacity, size: Size, pods: int, own: Pool, others: int) -> int:
     """Return how many of `pods` a version may ask for, while the other one has `others`.
 
     Under a quota, a pod is asked for only once another has gone. A refused one would make Knative
@@ -222,7 +224,9 @@ def limit_growth(split: Split, size: Size, pods: int, own: Pool, others: int) ->
     return max(pods, 1)
 
 
-def scale_taker(split: Split, size: Size, taker: Pool, pods: int, *, is_waiting: bool) -> Scale:
+def scale_taker(
+    split: RolloutCapacity, size: Size, taker: Pool, pods: int, *, is_waiting: bool
+) -> Scale:
     """Return the taker's scale. While it waits for room, its autoscaler must not ask early."""
     if is_waiting and (_is_under_quota(size) or (split.has_no_spare and split.room is not None)):
         return Scale(max(pods, min(taker.placed, taker.desired)), is_capped=True)
@@ -234,7 +238,7 @@ def is_freeing_pod(size: Size) -> bool:
     return bool(size.exchange_at and size.handover and not size.handover.freed_at)
 
 
-def explain(split: Split, size: Size) -> str:
+def explain(split: RolloutCapacity, size: Size) -> str:
     """Return why the canary lacks pods and what to do, or "" if they are only starting."""
     shortage = split.canary.shortage
     if shortage is None or (shortage.lacks_room and is_freeing_pod(size)):
@@ -256,7 +260,7 @@ def explain(split: Split, size: Size) -> str:
     return f"{text}, or set maxSurge: 1 so that the stable version gives up pods"
 
 
-def _explain_handover(split: Split, size: Size) -> str:
+def _explain_handover(split: RolloutCapacity, size: Size) -> str:
     text = f"they replace stable pods as those go, because {size.exchange.cause}"
     if _is_under_quota(size) and split.canary.placed <= split.canary.ready:
         return f"{text}; if they do not, {Lack.QUOTA.value}"

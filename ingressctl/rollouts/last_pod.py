@@ -16,7 +16,7 @@ from ingressctl.api.kserve.rollout_sizes import STOPPED, Handover, Scale, Size
 from ingressctl.api.kserve.rollout_waits import Reason, Wait
 from ingressctl.api.records import replace
 from ingressctl.rollouts.exchange import BY_PLAN, STOP_TIME
-from ingressctl.rollouts.pools import Sizing, Split
+from ingressctl.rollouts.pools import RolloutCapacity, Sizing
 
 _CONSENT = Wait(
     Reason.CONFIGURATION,
@@ -38,7 +38,7 @@ def restart_stable(size: Size, now: datetime) -> Size:
     return replace(size, exchange_at=None, handover=handover, outage_since=size.outage_since or now)
 
 
-def end_if_grown(split: Split, size: Size) -> Size:
+def end_if_grown(split: RolloutCapacity, size: Size) -> Size:
     """Let a canary that has grown to several pods give them back one by one, with no outage."""
     pods = split.canary.ready
     is_returning = size.is_stable_stopped and split.is_returning and split.is_gradual
@@ -47,7 +47,7 @@ def end_if_grown(split: Split, size: Size) -> Size:
     return size
 
 
-def decide(split: Split, size: Size, now: datetime) -> Sizing:
+def decide(split: RolloutCapacity, size: Size, now: datetime) -> Sizing:
     """Return the sizes and the share."""
     size = replace(
         size, needed=1, wanted=1, ready=split.canary.ready, missing=int(not split.stable.ready)
@@ -69,13 +69,13 @@ def decide(split: Split, size: Size, now: datetime) -> Sizing:
     return Sizing(0, size, canary=STOPPED, wait=wait if split.is_wanted else None)
 
 
-def _may_keep_pod(split: Split) -> bool:
+def _may_keep_pod(split: RolloutCapacity) -> bool:
     """A canary that serves keeps its pod when it is replaced by anything but its owner's edit."""
     is_replaced = split.is_returning and split.is_gradual and not split.weight
     return split.is_open and split.is_wanted and not (is_replaced and split.may_stop_canary)
 
 
-def _run_canary(split: Split, size: Size, now: datetime) -> Sizing:
+def _run_canary(split: RolloutCapacity, size: Size, now: datetime) -> Sizing:
     canary = split.canary
     if split.is_returning and not split.weight:
         return Sizing(split.served, size, STOPPED, wait=_CONSENT)
@@ -90,7 +90,7 @@ def _run_canary(split: Split, size: Size, now: datetime) -> Sizing:
     return Sizing(split.weight, size, STOPPED, scale)
 
 
-def _run_stable(split: Split, size: Size, now: datetime) -> Sizing:
+def _run_stable(split: RolloutCapacity, size: Size, now: datetime) -> Sizing:
     """Waiting requests would make its autoscaler ask for more pods than the canary had room for."""
     stable = split.stable
     if stable.shortage:

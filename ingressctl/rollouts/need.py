@@ -15,10 +15,10 @@ from datetime import datetime
 from ingressctl.api.kserve.rollout_sizes import Size
 from ingressctl.api.records import replace
 from ingressctl.api.traffic import FULL_PERCENT
-from ingressctl.rollouts.pools import Pool, Split, divide_up
+from ingressctl.rollouts.pools import Pool, RolloutCapacity, divide_up
 
 
-def measure(split: Split, size: Size, now: datetime, *, is_resting: bool) -> Size:
+def measure(split: RolloutCapacity, size: Size, now: datetime, *, is_resting: bool) -> Size:
     """Return the size with its `needed`, `measured` and `initial` up to date."""
     measured = _measure_stable(split, size, is_resting=is_resting)
     shown = _count_shown(split, size, measured, is_resting=is_resting)
@@ -30,7 +30,7 @@ def measure(split: Split, size: Size, now: datetime, *, is_resting: bool) -> Siz
     return replace(size, needed=needed, measured=above_minimum, initial=needed)
 
 
-def _measure_stable(split: Split, size: Size, *, is_resting: bool) -> int:
+def _measure_stable(split: RolloutCapacity, size: Size, *, is_resting: bool) -> int:
     stable = split.stable
     is_free = is_resting and stable.desired > stable.floor and not split.is_returning
     if is_free and split.served < FULL_PERCENT:
@@ -38,7 +38,7 @@ def _measure_stable(split: Split, size: Size, *, is_resting: bool) -> int:
     return max(size.measured, _read_stable(split, size, is_resting=is_resting))
 
 
-def _count_shown(split: Split, size: Size, measured: int, *, is_resting: bool) -> int:
+def _count_shown(split: RolloutCapacity, size: Size, measured: int, *, is_resting: bool) -> int:
     """Return the most that an autoscaler has shown. A slow canary must not delay its rollback."""
     if split.is_open:
         readings = (
@@ -51,12 +51,12 @@ def _count_shown(split: Split, size: Size, measured: int, *, is_resting: bool) -
     return measured if is_slow else max(size.needed, measured)
 
 
-def count_stable_need(split: Split, size: Size) -> int:
+def count_stable_need(split: RolloutCapacity, size: Size) -> int:
     """Return the need as far as the stable version has shown it. The canary may be slower."""
     return min(max(size.measured, split.stable.minimum, 1), size.needed)
 
 
-def _read_stable(split: Split, size: Size, *, is_resting: bool) -> int:
+def _read_stable(split: RolloutCapacity, size: Size, *, is_resting: bool) -> int:
     """Up to the need, its size may be the rollout's minimum, or left from a larger share."""
     stable = split.stable
     expected = size.needed if size.exchange_at or is_resting else size.measured
@@ -67,7 +67,7 @@ def _read_stable(split: Split, size: Size, *, is_resting: bool) -> int:
     return _extrapolate(split, stable, FULL_PERCENT - split.served, is_resting=is_resting)
 
 
-def _read_canary(split: Split, size: Size, *, is_resting: bool) -> int:
+def _read_canary(split: RolloutCapacity, size: Size, *, is_resting: bool) -> int:
     """Where room is short, one more pod may be mere rounding, and would stop an exchange."""
     canary = split.canary
     is_room_short = size.exchange_at or canary.placed < canary.desired
@@ -77,7 +77,7 @@ def _read_canary(split: Split, size: Size, *, is_resting: bool) -> int:
     return _extrapolate(split, canary, split.served, is_resting=is_resting)
 
 
-def _read_both(split: Split, size: Size) -> int:
+def _read_both(split: RolloutCapacity, size: Size) -> int:
     """Read an exchange in which both autoscalers hold more ready pods than their minima.
 
     One of those pods is rounding. The others exist, so this need leaves the exchange a spare pod.
@@ -89,7 +89,7 @@ def _read_both(split: Split, size: Size) -> int:
     return stable + canary - 1 if stable > handover.pods and canary > size.wanted else 0
 
 
-def _extrapolate(split: Split, pool: Pool, share: int, *, is_resting: bool) -> int:
+def _extrapolate(split: RolloutCapacity, pool: Pool, share: int, *, is_resting: bool) -> int:
     """Return the pods for all traffic.
 
     From a small share, one burst would multiply. So would a request for pods that do not exist,
@@ -110,7 +110,9 @@ def _count_most(pool: Pool, share: int) -> int:
     return divide_up(pool.desired * FULL_PERCENT, share)
 
 
-def _list_upper_limits(split: Split, size: Size, now: datetime, *, is_resting: bool) -> list[int]:
+def _list_upper_limits(
+    split: RolloutCapacity, size: Size, now: datetime, *, is_resting: bool
+) -> list[int]:
     """Return the most pods that all traffic can take, by each autoscaler that is free to ask."""
     if split.can_scale and not is_resting:
         return []

@@ -45,7 +45,7 @@ class Pool(Value, frozen=True):
         return min(pods, self.maximum or pods)
 
 
-class Split(Value, frozen=True):
+class RolloutCapacity(Value, frozen=True):
     """The two versions, and the canary's desired and served percentages."""
 
     stable: Pool

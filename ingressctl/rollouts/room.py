@@ -13,7 +13,7 @@ from ingressctl.api.kserve.rollout_sizes import STOPPED, Size
 from ingressctl.api.kserve.rollout_waits import Reason, Wait
 from ingressctl.api.records import replace
 from ingressctl.rollouts import exchange
-from ingressctl.rollouts.pools import Pool, Sizing, Split
+from ingressctl.rollouts.pools import Pool, RolloutCapacity, Sizing
 
 _RETRY_TIME = timedelta(minutes=1)
 """How long a pod that fails or is refused may try again during the gap."""
@@ -29,7 +29,7 @@ class Stall(NamedTuple):
     """When it is given up."""
 
 
-def assign(split: Split, result: Sizing, now: datetime) -> Sizing:
+def assign(split: RolloutCapacity, result: Sizing, now: datetime) -> Sizing:
     """Stop an idle canary whose room the serving version needs, or else watch its start."""
     size, has_traffic = result.size, bool(split.served or split.settled)
     is_starting = split.is_open and split.is_wanted
@@ -44,7 +44,7 @@ def assign(split: Split, result: Sizing, now: datetime) -> Sizing:
     return replace(result, canary=STOPPED, wait=wait)
 
 
-def must_stop(split: Split) -> bool:
+def must_stop(split: RolloutCapacity) -> bool:
     """Return whether a canary without traffic must have no pod."""
     stable, idle = split.stable, split.canary
     if split.is_open and split.is_wanted:
@@ -56,7 +56,7 @@ def must_stop(split: Split) -> bool:
     return split.has_no_spare or stable.lacks_room or is_given_up
 
 
-def _watch_gap(split: Split, result: Sizing, size: Size, now: datetime) -> Sizing:
+def _watch_gap(split: RolloutCapacity, result: Sizing, size: Size, now: datetime) -> Sizing:
     """Report the canary for which a pod has stopped, once it has stood still for too long."""
     stable = split.stable
     is_freed = not stable.placed if size.is_stable_stopped else not exchange.is_freeing_pod(size)

@@ -28,10 +28,10 @@ from ingressctl.api.records import replace
 from ingressctl.api.traffic import FULL_PERCENT
 from ingressctl.finding_codes import codes
 from ingressctl.rollouts import exchange, last_pod, need, room
-from ingressctl.rollouts.pools import Sizing, Split, count_part, divide_up
+from ingressctl.rollouts.pools import RolloutCapacity, Sizing, count_part, divide_up
 
 
-def decide(split: Split, stored: Size | None, now: datetime) -> Sizing:
+def decide(split: RolloutCapacity, stored: Size | None, now: datetime) -> Sizing:
     """Return the sizes and the share. `stored` may belong to an earlier model's rollout."""
     size = _observe(split, stored or Size(0), now)
     if _is_exchanging_last_pod(split, size):
@@ -54,12 +54,12 @@ def decide(split: Split, stored: Size | None, now: datetime) -> Sizing:
     return _complete(split, room.assign(split, result, now), now)
 
 
-def _is_exchanging_last_pod(split: Split, size: Size) -> bool:
+def _is_exchanging_last_pod(split: RolloutCapacity, size: Size) -> bool:
     """Once begun, that exchange is ended in order, even if the plan no longer allows it."""
     return (size.is_stable_stopped or size.is_stable_restarting) and not split.is_promoted
 
 
-def _observe(split: Split, size: Size, now: datetime) -> Size:
+def _observe(split: RolloutCapacity, size: Size, now: datetime) -> Size:
     """Bring the stored size up to date: its clock, the need, the pods, and the exchange."""
     size = last_pod.end_if_grown(split, size)
     if _is_exchanging_last_pod(split, size):
@@ -88,7 +88,7 @@ def _observe(split: Split, size: Size, now: datetime) -> Size:
     return updated
 
 
-def _restart_clocks(split: Split, size: Size, now: datetime) -> Size:
+def _restart_clocks(split: RolloutCapacity, size: Size, now: datetime) -> Size:
     """Postpone the rest whenever traffic moves, and until a wait for a node has its exchange."""
     basis, handover = size.basis, size.handover
     is_retaken = handover and handover.freed_at and split.stable.ready > handover.pods
@@ -111,7 +111,7 @@ def _is_resting(size: Size, now: datetime) -> bool:
     return size.release_at is not None and now >= size.release_at
 
 
-def _surge(split: Split, size: Size) -> Sizing:
+def _surge(split: RolloutCapacity, size: Size) -> Sizing:
     """Keep the stable version ready for all traffic, in the room that the canary leaves."""
     stable, canary, whole = split.stable, split.canary, need.count_stable_need(split, size)
     for_its_share = count_part(whole, FULL_PERCENT - split.moved)
@@ -130,7 +130,7 @@ def _surge(split: Split, size: Size) -> Sizing:
     return Sizing(_limit_share(split, size), size, Scale(max(kept, 1)), Scale(asked))
 
 
-def _exchange(split: Split, size: Size, now: datetime) -> Sizing:
+def _exchange(split: RolloutCapacity, size: Size, now: datetime) -> Sizing:
     """Shrink the stable version by the traffic that it has lost, and give the canary that room."""
     kept = exchange.count_kept(split, size)
     size, is_capped, taker = exchange.hand_over(split, size, kept, now)
@@ -138,7 +138,7 @@ def _exchange(split: Split, size: Size, now: datetime) -> Sizing:
     return Sizing(_limit_share(split, size), size, Scale(kept, is_capped), taker)
 
 
-def _limit_share(split: Split, size: Size) -> int:
+def _limit_share(split: RolloutCapacity, size: Size) -> int:
     """Return the part of its weight that the canary's ready pods can carry."""
     share = split.weight
     if carriers := split.canary.limit(_count_ready_carriers(split, size)):
@@ -148,12 +148,12 @@ def _limit_share(split: Split, size: Size) -> int:
     return 0 if split.is_atomic and share < split.weight else share
 
 
-def _count_ready_carriers(split: Split, size: Size) -> int:
+def _count_ready_carriers(split: RolloutCapacity, size: Size) -> int:
     """If both versions together are short of pods, neither gets more than its part of them."""
     return min(exchange.count_carriers(split, size), split.canary.ready + split.stable.ready)
 
 
-def _advance(split: Split, result: Sizing, now: datetime) -> Sizing:
+def _advance(split: RolloutCapacity, result: Sizing, now: datetime) -> Sizing:
     """Complete the sizes of a step with its rest, and with what it waits for."""
     canary, size = split.canary, result.size
     assert size is not None
@@ -178,7 +178,7 @@ def _advance(split: Split, result: Sizing, now: datetime) -> Sizing:
     return result
 
 
-def _could_overload(split: Split, size: Size) -> bool:
+def _could_overload(split: RolloutCapacity, size: Size) -> bool:
     """Return whether the canary's autoscaler shows more traffic than its minimum carries."""
     canary, is_lowered = split.canary, size.lowered_at is not None
     is_busy = canary.desired > max(count_part(canary.minimum, split.served), 1)
@@ -190,7 +190,7 @@ def _lower(scale: Scale | None, minimum: int) -> Scale | None:
     return scale if scale is None or scale.is_capped else Scale(min(scale.pods, minimum))
 
 
-def _unblock(split: Split, result: Sizing) -> Sizing:
+def _unblock(split: RolloutCapacity, result: Sizing) -> Sizing:
     """Before a share rises, withdraw the requests for pods that keep Knative from routing it."""
     is_promoted = split.is_promoting and result.share == split.weight
     if result.share <= split.served and not is_promoted:
@@ -214,7 +214,7 @@ def _cap(scale: Scale | None, pods: int) -> Scale | None:
     return scale if is_lower or not pods else Scale(pods, is_capped=True)
 
 
-def _return(split: Split, size: Size, now: datetime) -> Sizing:
+def _return(split: RolloutCapacity, size: Size, now: datetime) -> Sizing:
     """Grow the stable version, and move to it the traffic that its ready pods can carry."""
     stable, canary, needed = split.stable, split.canary, size.needed
     share, carriers = split.weight, _count_ready_carriers(split, size)
@@ -238,7 +238,7 @@ def _return(split: Split, size: Size, now: datetime) -> Sizing:
     return Sizing(share, size, taker, giver, wait)
 
 
-def _release(split: Split, size: Size, now: datetime) -> Sizing:
+def _release(split: RolloutCapacity, size: Size, now: datetime) -> Sizing:
     """Keep the serving version at the need until its autoscaler has seen the whole load."""
     stable, is_resting = split.stable, _is_resting(size, now)
     needed = stable.limit(max(size.needed, stable.minimum))
@@ -265,7 +265,7 @@ def _release(split: Split, size: Size, now: datetime) -> Sizing:
     return replace(_leave(split), size=kept if is_short else None)
 
 
-def _leave(split: Split) -> Sizing:
+def _leave(split: RolloutCapacity) -> Sizing:
     """A version without traffic keeps one pod for debugging, unless `room` takes it."""
     canary = split.canary
     # Knative applies no minimum of 0 to a revision that is starting, so several first become one.
@@ -273,7 +273,7 @@ def _leave(split: Split) -> Sizing:
     return Sizing(0, canary=None if split.is_promoted else Scale(pods))
 
 
-def _complete(split: Split, result: Sizing, now: datetime) -> Sizing:
+def _complete(split: RolloutCapacity, result: Sizing, now: datetime) -> Sizing:
     """Add what is reported, and the time of the next decision."""
     size = result.size
     has_shortage = bool(split.stable.shortage or split.canary.shortage)
@@ -297,7 +297,7 @@ def _complete(split: Split, result: Sizing, now: datetime) -> Sizing:
     return replace(result, size=size, due=due, has_shortage=has_shortage)
 
 
-def _explain(split: Split, size: Size) -> Wait:
+def _explain(split: RolloutCapacity, size: Size) -> Wait:
     subject = f"the canary's pods ({size.ready} of {size.wanted} are ready)"
     blocking = next((pool for pool in (split.canary, split.stable) if pool.is_blocking), None)
     if not split.can_scale:

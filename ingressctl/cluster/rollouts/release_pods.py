@@ -23,7 +23,7 @@ from ingressctl.cluster.webhook.pin_configurations import PinConfiguration
 from ingressctl.core.kinds import DEPLOYMENT, KNATIVE_REVISION, KNATIVE_ROUTE
 from ingressctl.extensions.serving.resources import POD_AUTOSCALER
 from ingressctl.rollouts import room
-from ingressctl.rollouts.pools import Pool, Split
+from ingressctl.rollouts.pools import Pool, RolloutCapacity
 
 _Change = tuple[Ref, Awaitable[None]]
 
@@ -87,7 +87,9 @@ async def _apply(changes: Iterable[_Change]) -> list[Ref]:
 def _must_stop(owner: Raw, idle: Raw) -> bool:
     plan = rollouts.read_plan(owner)
     pool = Pool(is_stopped=revision_overrides.is_parked(idle))
-    split = Split(Pool(), pool, 0, 0, is_open=False, max_surge=plan.max_surge if plan else None)
+    split = RolloutCapacity(
+        Pool(), pool, 0, 0, is_open=False, max_surge=plan.max_surge if plan else None
+    )
     return room.must_stop(split)
 
 

@@ -60,7 +60,10 @@ def is_enforced(obj: Raw, reader: Reader) -> bool:
         return False
     mode = read_mode(obj.get("status"))
     if not mode:
-        return is_marked_private(obj) or privacy_signs.find(obj, reader) is not None
+        return (
+            is_marked_private(obj)
+            or privacy_signs.find_unenforced_privacy_setting(obj, reader) is not None
+        )
     if mode == "Standard":
         return _is_wholly_private(obj, KSERVE_VISIBILITY, reader)
     return is_component_private(obj, _get_entry_component(obj), reader)
@@ -126,7 +129,7 @@ def _is_wholly_private(obj: Raw, key: str, reader: Reader) -> bool:
     if reader.is_enabled(Switch.BOTH_VISIBILITY_LABELS) and is_marked_private(obj):
         return True
     is_labeled = get_mapping(obj, "metadata", "labels").get(key) == CLUSTER_LOCAL
-    return is_labeled or privacy_signs.find(obj, reader) is not None
+    return is_labeled or privacy_signs.find_unenforced_privacy_setting(obj, reader) is not None
 
 
 def _get_entry_component(obj: Raw) -> str:

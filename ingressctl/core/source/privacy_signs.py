@@ -43,7 +43,7 @@ OPENSHIFT_AI_NAMESPACES = ("redhat-ods-applications", "opendatahub")
 """The namespaces in which OpenShift AI and Open Data Hub install their fork of KServe."""
 
 
-def find(obj: Raw, reader: Reader) -> Finding | None:
+def find_unenforced_privacy_setting(obj: Raw, reader: Reader) -> Finding | None:
     """Return the sign that closes all hosts of an InferenceService or graph, if it has one."""
     if not _may_have_sign((obj.get("metadata"), *_list_parts(obj).values())):
         return None

@@ -11,7 +11,7 @@ from ingressctl.api.kserve.rollout_sizes import STOPPED, Basis, Exchange, Handov
 from ingressctl.api.kserve.rollout_waits import LONG_WAIT, Lack, Shortage
 from ingressctl.api.records import replace
 from ingressctl.rollouts import exchange, last_pod, sizing
-from ingressctl.rollouts.pools import Pool, Sizing, Split
+from ingressctl.rollouts.pools import Pool, RolloutCapacity, Sizing
 
 NOW = datetime(2030, 1, 1, tzinfo=UTC)
 LATE = LONG_WAIT.total_seconds()
@@ -39,7 +39,7 @@ def short(shortage, pods=1, **fields):
 
 
 def decide(stable, canary, *, weight, served, stored=None, seconds=0, **fields):
-    split = Split(stable, canary, weight, served, **{"is_open": True} | fields)
+    split = RolloutCapacity(stable, canary, weight, served, **{"is_open": True} | fields)
     return sizing.decide(split, stored, NOW + timedelta(seconds=seconds))
 
 

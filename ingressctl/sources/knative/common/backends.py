@@ -216,7 +216,9 @@ class BackendSearch:
 
 
 def _is_private(obj: Raw, reader: Reader) -> bool:
-    if kind_of(obj) in route_labels.BY_KIND and privacy_signs.find(obj, reader):
+    if kind_of(obj) in route_labels.BY_KIND and privacy_signs.find_unenforced_privacy_setting(
+        obj, reader
+    ):
         return True
     rules = ingresses.parse_rules(obj) if kind_of(obj) == ingresses.KIND else ()
     return is_marked_private(obj) or (bool(rules) and all(rule.is_local for rule in rules))

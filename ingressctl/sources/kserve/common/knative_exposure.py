@@ -32,7 +32,8 @@ def report(obj: Raw, outcome: Outcome, reader: Reader) -> Outcome:
     """Make a private owner unready while Knative publishes one of its Services."""
     if not reader.settings.controller.follows_workloads:
         return outcome
-    if not (cluster_local.is_marked_private(obj) or privacy_signs.find(obj, reader)):
+    is_marked = cluster_local.is_marked_private(obj)
+    if not (is_marked or privacy_signs.find_unenforced_privacy_setting(obj, reader)):
         return outcome
     if outcome.status is None or not outcome.ready_condition:
         return outcome

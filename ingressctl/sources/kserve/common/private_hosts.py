@@ -36,9 +36,10 @@ def find_visibility(obj: Raw, reader: Reader) -> Visibility:
         for service in _list_knative_services(obj, reader)
         if Target(_get_component(service)) in private
     )
+    is_marked = cluster_local.is_marked_private(obj)
     return Visibility(
         is_private=cluster_local.is_enforced(obj, reader),
-        reason=None if cluster_local.is_marked_private(obj) else privacy_signs.find(obj, reader),
+        reason=None if is_marked else privacy_signs.find_unenforced_privacy_setting(obj, reader),
         private_backends=frozenset(_iter_private_backends(obj, reader)),
         withdrawals=tuple(_iter_label_patches(obj, reader)),
         private_hosts=frozenset(

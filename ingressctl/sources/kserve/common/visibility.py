@@ -19,7 +19,7 @@ from ingressctl.sources.kserve.common.routable import RoutableObject
 
 def has_local_label(service: RoutableObject, mode: str, reader: Reader) -> bool:
     """Check the mode's label, or either mode's if the switch is on, and the signs."""
-    if privacy_signs.find(service.raw, reader):
+    if privacy_signs.find_unenforced_privacy_setting(service.raw, reader):
         return True
     if reader.is_enabled(Switch.BOTH_VISIBILITY_LABELS):
         return has_any_local_label(service.labels)

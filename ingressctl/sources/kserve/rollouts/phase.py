@@ -32,10 +32,10 @@ from ingressctl.sources.kserve.rollouts import (
     target,
     wind_down,
 )
-from ingressctl.sources.kserve.rollouts.deployments import hand_weights, in_place
+from ingressctl.sources.kserve.rollouts.deployments import in_place, manual_weights
 from ingressctl.sources.kserve.rollouts.deployments.adapter import DeploymentAdapter
 from ingressctl.sources.kserve.rollouts.knative import next_stable
-from ingressctl.sources.kserve.rollouts.own_revisions import hand_weights as revision_weights
+from ingressctl.sources.kserve.rollouts.own_revisions import manual_weights as revision_weights
 from ingressctl.sources.kserve.rollouts.own_revisions.adapter import RevisionAdapter
 
 Build = Callable[[ServiceScope], Outcome]
@@ -84,7 +84,7 @@ def reconcile(scope: ServiceScope, build: Build) -> Outcome:
     history = acceptance.load_history(scope, plan)
     found, obstacle = gate_metrics.check(scope, plan, canary)
     gate_metrics.requeue_until_routed(scope, plan, canary)
-    if drained := hand_weights.drain(scope, build, history.progress, canary):
+    if drained := manual_weights.drain(scope, build, history.progress, canary):
         return storage.write(scope, _add_findings(drained[0], *found), drained[1], history.record)
     handover = None
     if canary:
@@ -118,7 +118,7 @@ def _release(scope: ServiceScope, build: Build) -> Outcome:
     if scope.mode == "Knative":
         sized = revision_weights.reconcile(scope, build, stored)
         outcome, kept = sized or wind_down.release_revisions(scope, build(scope), stored or aborted)
-    elif sized := hand_weights.reconcile(scope, build, stored, aborted):
+    elif sized := manual_weights.reconcile(scope, build, stored, aborted):
         outcome, kept = sized
     else:
         kept = wind_down.size_predictor(scope, stored)

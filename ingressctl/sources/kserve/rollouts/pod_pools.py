@@ -12,7 +12,7 @@ from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw
 from ingressctl.api.traffic import FULL_PERCENT
 from ingressctl.rollouts import last_pod, sizing
-from ingressctl.rollouts.pools import Pool, Sizing, Split
+from ingressctl.rollouts.pools import Pool, RolloutCapacity, Sizing
 from ingressctl.sources.kserve.common.autoscaling import CLASS_ANNOTATION
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
 from ingressctl.sources.kserve.rollouts import outage_consent, quotas
@@ -43,7 +43,7 @@ def build_split(
     pod: Raw,
     progress: Progress,
     stored: Progress | None,
-) -> Split:
+) -> RolloutCapacity:
     """Return the stable version and the canary, whose pods have the spec `pod`."""
     plan, same = rollouts.read_plan(scope.service.raw), _select_same(progress, stored)
     size, weight = same.size if same else None, progress.weight
@@ -53,7 +53,7 @@ def build_split(
         weight = FULL_PERCENT if is_wanted and not (progress.held or is_rejected) else 0
     is_sized = not progress.is_complete or (stored and stored.size)
     room = quotas.find_room(scope, pod) if is_sized else None
-    return Split(
+    return RolloutCapacity(
         *pools,
         weight,
         served=same.share if same else 0,
@@ -69,7 +69,7 @@ def build_split(
     )
 
 
-def promote(split: Split, serving: Pool, former: Pool) -> Split:
+def promote(split: RolloutCapacity, serving: Pool, former: Pool) -> RolloutCapacity:
     """Return the split after a success, in which the former canary is the stable version."""
     promoted = replace(split, stable=serving, canary=former, is_promoted=True)
     return replace(promoted, weight=0, served=0, settled=None, is_open=False)
@@ -80,7 +80,7 @@ def _select_same(progress: Progress, stored: Progress | None) -> Progress | None
 
 
 def decide(
-    scope: ServiceScope, split: Split, progress: Progress, stored: Progress | None
+    scope: ServiceScope, split: RolloutCapacity, progress: Progress, stored: Progress | None
 ) -> Sizing:
     """Return the sizes and the share, and reconcile again when they are due to change."""
     if scope.now is None:

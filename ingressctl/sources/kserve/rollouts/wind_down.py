@@ -17,7 +17,7 @@ from ingressctl.core.status import outage_events
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
 from ingressctl.sources.kserve.inferenceservice.status import restored_revisions
 from ingressctl.sources.kserve.inferenceservice.workloads import canaries
-from ingressctl.sources.kserve.rollouts import hand_steps, target
+from ingressctl.sources.kserve.rollouts import manual_steps, target
 from ingressctl.sources.kserve.rollouts.deployments import sizes
 from ingressctl.sources.kserve.rollouts.knative import (
     revision_pools,
@@ -32,7 +32,7 @@ def size_predictor(scope: ServiceScope, stored: Progress | None) -> Progress | N
     """Keep a Standard-mode predictor at the service's size, and return the progress to store."""
     if not (scope.is_standard and stored and stored.size):
         return None
-    idle = hand_steps.build_idle(stored.canary)
+    idle = manual_steps.build_idle(stored.canary)
     sizing = sizes.decide(scope, idle, stored)
     sizes.apply(scope, idle, sizing)
     return replace(idle, size=sizing.size) if sizing.size else None
@@ -43,10 +43,10 @@ def release_revisions(
 ) -> tuple[Outcome, Progress | None]:
     """Add the patches that follow the end of a split, and return the progress to store."""
     if stored is None and _is_canary_in_the_way(scope):
-        stored = hand_steps.build_idle("predictor")
+        stored = manual_steps.build_idle("predictor")
     if stored is None or not scope.reader.snapshot.is_live:
         return outcome, None
-    idle = hand_steps.build_idle(stored.canary)
+    idle = manual_steps.build_idle(stored.canary)
     ended = replace(idle, phase="RolledBack", weight=0)
     canary, *_ = steering.observe(scope, ended, outcome.children)
     stable, before = canary.stable, replace(stored, weight=0, served=None)

@@ -26,7 +26,9 @@ def check_service(service: InferenceService, reader: Reader) -> Finding | None:
     entry_labels = dict(service.components)[service.entry].labels or {}
     if has_any_local_label(service.labels) or has_any_local_label(entry_labels):
         return None
-    if privacy_signs.find(service.raw, reader):  # it has a finding of its own
+    if privacy_signs.find_unenforced_privacy_setting(
+        service.raw, reader
+    ):  # it has a finding of its own
         return None
     domain = f"svc.{reader.settings.cluster_domain}"
     url = get_text(service.status, "components", service.entry, "url")

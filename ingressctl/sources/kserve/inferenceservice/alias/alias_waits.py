@@ -20,7 +20,7 @@ from ingressctl.core.snapshot import Reader
 from ingressctl.core.status import workload_progress
 from ingressctl.core.values import Value
 from ingressctl.sources.kserve.inferenceservice.alias import in_cluster, stored_alias
-from ingressctl.sources.kserve.inferenceservice.alias.in_cluster import Split
+from ingressctl.sources.kserve.inferenceservice.alias.in_cluster import InClusterRouting
 from ingressctl.sources.kserve.inferenceservice.alias.local_gateway import LocalGateway
 
 
@@ -58,7 +58,11 @@ def find(service: InferenceService, reader: Reader, now: datetime) -> AliasWait:
 
 
 def _find_arrival(
-    service: InferenceService, split: Split, gateway: LocalGateway, reader: Reader, now: datetime
+    service: InferenceService,
+    split: InClusterRouting,
+    gateway: LocalGateway,
+    reader: Reader,
+    now: datetime,
 ) -> AliasWait:
     """Order four steps: write the route, probe it, point the alias at it, and move the callers."""
     routes = stored_alias.list_routes(service, reader)

@@ -53,7 +53,7 @@ _GIVE_CONSENT = (
 )
 
 
-class Split(Value, frozen=True):
+class InClusterRouting(Value, frozen=True):
     """How a Standard-mode service's in-cluster calls are split."""
 
     candidate: LocalGateway | None = None
@@ -85,7 +85,7 @@ class Split(Value, frozen=True):
         return None if self.obstacle and self.obstacle.closes_route else self.candidate
 
 
-NO_SPLIT = Split()
+NO_SPLIT = InClusterRouting()
 
 
 def get_setting(service: InferenceService) -> str:
@@ -125,9 +125,9 @@ def find_provider(reader: Reader) -> Provider | None:
     return reader.providers.get(_select_provider(reader))
 
 
-def select(service: InferenceService, reader: Reader) -> Split:
+def select(service: InferenceService, reader: Reader) -> InClusterRouting:
     """Return how the service's in-cluster calls are split. Raises ConfigError."""
-    return reader.memoized(service.raw, Split, lambda: _decide(service, reader))
+    return reader.memoized(service.raw, InClusterRouting, lambda: _decide(service, reader))
 
 
 def resolve_service_name(
@@ -260,7 +260,7 @@ def _select_provider(reader: Reader) -> str:
     return deployment_modes.select_provider("Standard", configuration.load_ingress(reader), reader)
 
 
-def _decide(service: InferenceService, reader: Reader) -> Split:
+def _decide(service: InferenceService, reader: Reader) -> InClusterRouting:
     is_declined = get_setting(service) == "false"
     is_in_use = has_alias(service, reader) or is_named(service, reader)
     is_needed = is_requested(service) or (
@@ -272,7 +272,7 @@ def _decide(service: InferenceService, reader: Reader) -> Split:
         return NO_SPLIT
     may_have_callers = is_in_use or is_requested(service) or has_moved(service, reader)
     is_writable = not (_check_writer(reader) or _check_name(service, (), reader))
-    split = Split(
+    split = InClusterRouting(
         has_mesh_route=is_needed and _has_mesh_route(service, reader),
         is_kept=may_have_callers and is_writable,
         is_declined=not is_needed,
@@ -314,8 +314,8 @@ def _has_consent(service: InferenceService, gateway: LocalGateway, reader: Reade
 
 
 def _apply_probe(
-    service: InferenceService, split: Split, gateway: LocalGateway, reader: Reader
-) -> Split:
+    service: InferenceService, split: InClusterRouting, gateway: LocalGateway, reader: Reader
+) -> InClusterRouting:
     """Return the split with the probe's verdict. Commands know only a failure that is recorded."""
     if alias_policies.is_protected(service):  # the probe has no key
         return replace(split, is_confirmed=True)

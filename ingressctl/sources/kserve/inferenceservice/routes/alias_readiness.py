@@ -18,14 +18,14 @@ from ingressctl.sources.kserve.inferenceservice.alias import (
     in_cluster,
     stored_alias,
 )
-from ingressctl.sources.kserve.inferenceservice.alias.in_cluster import Split
+from ingressctl.sources.kserve.inferenceservice.alias.in_cluster import InClusterRouting
 from ingressctl.sources.kserve.inferenceservice.reconcile_state import RoutingContext
 
 _FAILING, _PENDING = "AliasFailing", "AliasPending"
 _GRPC_METHOD = "/inference.GRPCInferenceService/ServerLive"
 
 
-def build_probe(split: Split, context: RoutingContext) -> AliasProbe | None:
+def build_probe(split: InClusterRouting, context: RoutingContext) -> AliasProbe | None:
     """Return the request that tests the alias, once it has a route and a backend that is ready."""
     service, reader, draft = context.service, context.reader, context.draft
     if not (split.candidate and draft.alias_wait.is_probe_due) or alias_policies.is_protected(
@@ -49,7 +49,7 @@ def build_probe(split: Split, context: RoutingContext) -> AliasProbe | None:
     )
 
 
-def judge(route: Route, split: Split, context: RoutingContext) -> Readiness:
+def judge(route: Route, split: InClusterRouting, context: RoutingContext) -> Readiness:
     """Return whether the callers of the alias are answered, if it has any."""
     service, reader, wait = context.service, context.reader, context.draft.alias_wait
     alias, gateway = stored_alias.get_ref(service), split.alias_gateway
@@ -73,7 +73,7 @@ def judge(route: Route, split: Split, context: RoutingContext) -> Readiness:
     return verdict
 
 
-def _check_fallback(split: Split, context: RoutingContext) -> str:
+def _check_fallback(split: InClusterRouting, context: RoutingContext) -> str:
     """Return which callers fail although the alias leads to the predictor, or ""."""
     service, reader = context.service, context.reader
     alias = stored_alias.get_ref(service)

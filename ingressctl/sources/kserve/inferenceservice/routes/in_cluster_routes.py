@@ -38,7 +38,7 @@ from ingressctl.sources.kserve.inferenceservice.alias import (
     in_cluster,
     stored_alias,
 )
-from ingressctl.sources.kserve.inferenceservice.alias.in_cluster import Split
+from ingressctl.sources.kserve.inferenceservice.alias.in_cluster import InClusterRouting
 from ingressctl.sources.kserve.inferenceservice.reconcile_state import RoutingContext
 from ingressctl.sources.kserve.inferenceservice.routes import (
     alias_readiness,
@@ -105,7 +105,7 @@ def _select_writer(context: RoutingContext) -> str:
     return next((name for name in names if find_traits(name, context.reader).in_cluster_split), "")
 
 
-def _list_closing(context: RoutingContext, split: Split) -> frozenset[Ref]:
+def _list_closing(context: RoutingContext, split: InClusterRouting) -> frozenset[Ref]:
     """Return the objects to change now: first the alias, and then the route that it has left."""
     service, reader, obstacle = context.service, context.reader, split.obstacle
     if obstacle is None or not (obstacle.closes_route or obstacle.is_exposure):
@@ -155,7 +155,7 @@ def _exempt_routed(rule: Rule, context: RoutingContext) -> tuple[Rule, ...]:
     return (replace(rule, name="routed", matches=matches, timeout="", start_timeout=""),)
 
 
-def _build_alias_route(context: RoutingContext, split: Split) -> Route:
+def _build_alias_route(context: RoutingContext, split: InClusterRouting) -> Route:
     """Return the alias with its route at the gateway, or else with a route that has no hosts."""
     service, reader, wait = context.service, context.reader, context.draft.alias_wait
     name, gateway = stored_alias.get_name(service), split.routed_gateway
@@ -178,7 +178,7 @@ def _build_alias_route(context: RoutingContext, split: Split) -> Route:
     return replace(route, alias=target or direct)
 
 
-def _select_record(split: Split, context: RoutingContext) -> AliasProbeResult | None:
+def _select_record(split: InClusterRouting, context: RoutingContext) -> AliasProbeResult | None:
     """Return the probe's result that a restart must not forget, if there is one."""
     if split.obstacle:
         return split.probe_result

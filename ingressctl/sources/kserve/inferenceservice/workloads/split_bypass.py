@@ -37,7 +37,7 @@ from ingressctl.sources.kserve.common import (
 )
 from ingressctl.sources.kserve.inferenceservice import service_ports
 from ingressctl.sources.kserve.inferenceservice.alias import in_cluster
-from ingressctl.sources.kserve.inferenceservice.alias.in_cluster import Split
+from ingressctl.sources.kserve.inferenceservice.alias.in_cluster import InClusterRouting
 from ingressctl.sources.kserve.inferenceservice.workloads import (
     caller_edits,
     used_backends,
@@ -270,7 +270,7 @@ def _has_only_kserves_address(service: InferenceService, reader: Reader) -> bool
 
 
 def _check_caller(
-    caller: Call, service: InferenceService, split: Split, reader: Reader
+    caller: Call, service: InferenceService, split: InClusterRouting, reader: Reader
 ) -> Bypass | None:
     if is_meshed(service, split, caller, reader):
         return None
@@ -290,7 +290,9 @@ def _check_caller(
     return Bypass(subject, remedy, caller.ref, command)
 
 
-def is_meshed(service: InferenceService, split: Split, caller: Call | None, reader: Reader) -> bool:
+def is_meshed(
+    service: InferenceService, split: InClusterRouting, caller: Call | None, reader: Reader
+) -> bool:
     """Return whether the mesh's route splits a caller's requests. None is any pod beside it."""
     if not split.has_mesh_route:
         return False
@@ -315,7 +317,9 @@ def has_proxy(service: InferenceService, caller: Call | None, reader: Reader) ->
     return mesh_proxies.get_istio_mode(namespace, *metadata) == "sidecar"
 
 
-def _is_mesh_route_refused(service: InferenceService, split: Split, reader: Reader) -> bool:
+def _is_mesh_route_refused(
+    service: InferenceService, split: InClusterRouting, reader: Reader
+) -> bool:
     """An outdated status does not count, or every weight change would resize the predictor."""
     name = service.object_name("predictor")
     host = Host(domain_templates.format_internal_host(service, name, reader), reach="local")

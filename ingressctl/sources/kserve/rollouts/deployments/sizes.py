@@ -12,7 +12,7 @@ from ingressctl.api.refs import Raw, labels_of, uid_of
 from ingressctl.core.kinds import POD, SCALED_OBJECT
 from ingressctl.core.status import workload_progress
 from ingressctl.rollouts import room
-from ingressctl.rollouts.pools import Pool, Sizing, Split, count_part
+from ingressctl.rollouts.pools import Pool, RolloutCapacity, Sizing, count_part
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
 from ingressctl.sources.kserve.inferenceservice.workloads import canaries, promotions, split_bypass
 from ingressctl.sources.kserve.pods import names, pod_health
@@ -45,7 +45,7 @@ def decide(scope: ServiceScope, progress: Progress, stored: Progress | None) -> 
 
 
 def _size_handover(
-    scope: ServiceScope, split: Split, progress: Progress, stored: Progress
+    scope: ServiceScope, split: RolloutCapacity, progress: Progress, stored: Progress
 ) -> Sizing:
     """Ask for all of the predictor's pods at once. No clock runs until it has the traffic."""
     name = scope.service.build_predictor_name(stored.canary)
@@ -61,7 +61,7 @@ def _size_handover(
 
 
 def _size_succeeded(
-    scope: ServiceScope, split: Split, progress: Progress, stored: Progress | None
+    scope: ServiceScope, split: RolloutCapacity, progress: Progress, stored: Progress | None
 ) -> Sizing:
     """Let a canary with all traffic follow the predictor's bounds until it is promoted.
 
@@ -139,7 +139,7 @@ def _find_canary(scope: ServiceScope, name: str) -> Canary | None:
 
 def build_split(
     scope: ServiceScope, canary: Pool, progress: Progress, stored: Progress | None, *names: str
-) -> Split:
+) -> RolloutCapacity:
     """Return the predictor beside the pods of the canaries whose Deployments have these names."""
     predictor = scope.service.object_name("predictor")
     minimum, maximum = canaries.read_bounds(scope.service)

@@ -12,7 +12,7 @@ from ingressctl.api.kserve.rollouts import Progress
 from ingressctl.api.records import replace
 from ingressctl.api.refs import annotations_of, labels_of, uid_of
 from ingressctl.core.kinds import POD
-from ingressctl.rollouts.pools import Pool, Sizing, Split
+from ingressctl.rollouts.pools import Pool, RolloutCapacity, Sizing
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
 from ingressctl.sources.kserve.pods import pod_health
 from ingressctl.sources.kserve.rollouts import pod_pools
@@ -67,7 +67,7 @@ def build_split(
     stored: Progress | None,
     stable: Revision,
     canary: Revision,
-) -> Split:
+) -> RolloutCapacity:
     """Return the pods of both revisions, and the shares of a progress."""
     pools = read_revision(scope, stable), read_revision(scope, canary)
     labels = {keys.SERVICE: labels_of(stable.raw).get(keys.SERVICE, "")}

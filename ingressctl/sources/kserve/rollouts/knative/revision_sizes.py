@@ -22,7 +22,7 @@ from ingressctl.api.traffic import FULL_PERCENT
 from ingressctl.core.results.outcome import Patch
 from ingressctl.core.values import Value
 from ingressctl.rollouts import room, verdicts
-from ingressctl.rollouts.pools import Pool, Sizing, Split
+from ingressctl.rollouts.pools import Pool, RolloutCapacity, Sizing
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
 from ingressctl.sources.kserve.inferenceservice.status import restored_revisions
 from ingressctl.sources.kserve.rollouts import pod_pools
@@ -278,7 +278,7 @@ def _list_scales(
     former = Pool(
         is_stopped=bool(is_succeeded) and revision_upkeep.is_parked(scope, canary.stable.name)
     )
-    if room.must_stop(Split(Pool(), former, weight=0, served=0, is_open=False)):
+    if room.must_stop(RolloutCapacity(Pool(), former, weight=0, served=0, is_open=False)):
         sizes.append((canary.stable, STOPPED))  # until the status names its successor
     return _apply_bounds(scope, sizes)
 

@@ -14,7 +14,7 @@ from ingressctl.api.observed_generation import get_generation
 from ingressctl.api.records import replace
 from ingressctl.api.traffic import FULL_PERCENT
 from ingressctl.rollouts import room
-from ingressctl.rollouts.pools import Sizing, Split
+from ingressctl.rollouts.pools import RolloutCapacity, Sizing
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
 from ingressctl.sources.kserve.rollouts import pod_pools
 
@@ -42,7 +42,7 @@ def build(
     return step, before
 
 
-def decide(scope: ServiceScope, split: Split, step: Progress, before: Progress) -> Sizing:
+def decide(scope: ServiceScope, split: RolloutCapacity, step: Progress, before: Progress) -> Sizing:
     """Return the sizes and the share."""
     size, split = before.size, replace(split, is_wanted=bool(split.weight))
     if _has_no_spare(split, size) and scope.now:
@@ -60,7 +60,7 @@ def decide(scope: ServiceScope, split: Split, step: Progress, before: Progress) 
     return replace(sizing, share=FULL_PERCENT, wait=None)
 
 
-def _has_no_spare(split: Split, size: Size | None) -> bool:
+def _has_no_spare(split: RolloutCapacity, size: Size | None) -> bool:
     """Traffic that must return to a version without room gets there with one pod less."""
     if not split.is_returning:
         return False
@@ -77,7 +77,7 @@ def _has_no_spare(split: Split, size: Size | None) -> bool:
     return stable.lacks_room and is_full and canary.ready > 1 and not is_giving
 
 
-def record(canary: str, split: Split, sizing: Sizing) -> Progress | None:
+def record(canary: str, split: RolloutCapacity, sizing: Sizing) -> Progress | None:
     """Return the progress to store. It also remembers a canary that has given up its last pod."""
     if sizing.size is None and (split.weight or sizing.canary != STOPPED):
         return None

@@ -22,7 +22,7 @@ from ingressctl.core.results.outcome import Child, Outcome
 from ingressctl.core.status import stored_routes, workload_progress
 from ingressctl.core.values import Value
 from ingressctl.rollouts import room
-from ingressctl.rollouts.pools import Pool, Sizing, Split, count_part, divide_up
+from ingressctl.rollouts.pools import Pool, RolloutCapacity, Sizing, count_part, divide_up
 from ingressctl.sources.kserve.inferenceservice.reconcile_state import StatusDraft
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
 from ingressctl.sources.kserve.inferenceservice.workloads import (
@@ -31,7 +31,7 @@ from ingressctl.sources.kserve.inferenceservice.workloads import (
     promotions,
     split_bypass,
 )
-from ingressctl.sources.kserve.rollouts import hand_steps, model_identity, pod_pools, target
+from ingressctl.sources.kserve.rollouts import manual_steps, model_identity, pod_pools, target
 from ingressctl.sources.kserve.rollouts.deployments import sizes
 
 Build = Callable[[ServiceScope], Outcome]
@@ -125,7 +125,7 @@ def _can_size(scope: ServiceScope, stored: Progress | None) -> bool:
         return False
     if size and (size.is_stable_stopped or size.is_stable_restarting):
         return False
-    candidates = [stored] if stored else map(hand_steps.build_idle, scope.stored_canaries)
+    candidates = [stored] if stored else map(manual_steps.build_idle, scope.stored_canaries)
     return not any(sizes.is_handing_over(scope, item) for item in candidates)
 
 
@@ -174,12 +174,12 @@ def _size(
         members = [replace(item, kept=min(item.served, item.weight)) for item in members]
     _yield_room(scope, split.canary if split.canary.lacks_room else split.stable, idle)
     name = max(members, key=lambda item: item.part).name
-    kept = hand_steps.record(name, split, sizing)
+    kept = manual_steps.record(name, split, sizing)
     own_spec = model_identity.hash_own_spec(scope, name)
     return _build(scope, build, members, sizing), kept and replace(kept, own_spec=own_spec)
 
 
-def _is_adopted(split: Split, before: Size | None, sizing: Sizing) -> bool:
+def _is_adopted(split: RolloutCapacity, before: Size | None, sizing: Sizing) -> bool:
     """An upgrade or a takeover lowers no share, unless the canary lacks room or loses a pod."""
     if sizing.share >= min(split.served, split.weight) or split.canary.shortage:
         return False
@@ -205,21 +205,21 @@ def _decide(
     members: Sequence[_Member],
     *,
     is_outdated: bool = False,
-) -> tuple[Split, Sizing]:
+) -> tuple[RolloutCapacity, Sizing]:
     weight, served = sum(item.weight for item in members), sum(item.served for item in members)
     routes = stored_routes.list_objects(scope.service.owner, scope.reader)
     is_moving = scope.now is not None and waits.wait_for_gateways(routes, scope.reader, scope.now)
-    step, before = hand_steps.build(scope, stored, weight, served, is_moving=is_moving)
+    step, before = manual_steps.build(scope, stored, weight, served, is_moving=is_moving)
     pool = _join(members, before.size.needed if before.size else 1)
     split = sizes.build_split(scope, pool, step, before, *(item.deployment for item in members))
     if is_outdated:  # a share would go to the model that the canary has superseded
         split = replace(split, stable=replace(split.stable, ready=0))
     if _must_keep_predictor(scope, split):
         split = replace(split, max_surge=Surge("100%"))  # the predictor has more than its share
-    return split, hand_steps.decide(scope, split, step, before)
+    return split, manual_steps.decide(scope, split, step, before)
 
 
-def _must_keep_predictor(scope: ServiceScope, split: Split) -> bool:
+def _must_keep_predictor(scope: ServiceScope, split: RolloutCapacity) -> bool:
     """Callers move only while the service is ready, so they cannot wait for it to grow back."""
     service, reader = scope.service, scope.reader
     has_shrunk = split.served and split.stable.ready < split.stable.minimum
@@ -246,7 +246,9 @@ def _join(members: Sequence[_Member], needed: int) -> Pool:
 
 def _yield_room(scope: ServiceScope, serving: Pool, idle: Sequence[_Member]) -> None:
     for item in idle if scope.now else ():
-        split = Split(serving, item.pool, weight=0, served=0, is_open=True, is_wanted=False)
+        split = RolloutCapacity(
+            serving, item.pool, weight=0, served=0, is_open=True, is_wanted=False
+        )
         if room.must_stop(split):
             sizes.scale_canary(scope, item.name, STOPPED, 0, 0)
 

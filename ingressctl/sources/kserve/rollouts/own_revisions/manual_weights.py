@@ -14,11 +14,11 @@ from ingressctl.api.kserve.rollouts import Progress
 from ingressctl.api.records import replace
 from ingressctl.api.traffic import FULL_PERCENT
 from ingressctl.core.results.outcome import Outcome
-from ingressctl.rollouts.pools import Sizing, Split
+from ingressctl.rollouts.pools import RolloutCapacity, Sizing
 from ingressctl.sources.kserve.inferenceservice.reconcile_state import StatusDraft
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
 from ingressctl.sources.kserve.inferenceservice.workloads import canaries, knative_traffic
-from ingressctl.sources.kserve.rollouts import hand_steps, target
+from ingressctl.sources.kserve.rollouts import manual_steps, target
 from ingressctl.sources.kserve.rollouts.knative import (
     revision_pools,
     revision_sizes,
@@ -47,7 +47,7 @@ def reconcile(
     if service.stopped or (size.needed == 1 if size else weight == FULL_PERCENT):
         return None
     trial = replace(scope, draft=StatusDraft.of(service, scope.reader))
-    versions, *_ = steering.observe(trial, hand_steps.build_idle(_NAME), build(trial).children)
+    versions, *_ = steering.observe(trial, manual_steps.build_idle(_NAME), build(trial).children)
     stable, latest = versions.stable, versions.latest
     if not stable.raw:
         return None
@@ -78,7 +78,7 @@ def _size(
     if sizing.share != weight:
         service = target.with_weight(service, scope.mode, _NAME, sizing.share)
     outcome = _add_sizes(scope, build(replace(scope, service=service)), versions, sizing)
-    return outcome, hand_steps.record(_NAME, split, sizing)
+    return outcome, manual_steps.record(_NAME, split, sizing)
 
 
 def _drain(
@@ -103,17 +103,17 @@ def _drain(
     targets = revision_sizes.route_leaving(sizing, stable, route_pins.list_tags(routing))
     service = scope.service.with_raw(knative_traffic.override(scope.service.raw, {_NAME: targets}))
     outcome = _add_sizes(scope, build(replace(scope, service=service)), versions, sizing)
-    return outcome, replace(hand_steps.build_idle(_NAME), size=size)
+    return outcome, replace(manual_steps.build_idle(_NAME), size=size)
 
 
 def _decide(
     scope: ServiceScope, stored: Progress | None, versions: Versions, canary: Revision, weight: int
-) -> tuple[Split, Sizing]:
+) -> tuple[RolloutCapacity, Sizing]:
     served = route_pins.sum_share(versions.routing, canary.name)
     is_moving = not revision_traffic.is_final(scope, versions.routing)
-    step, before = hand_steps.build(scope, stored, weight, served, is_moving=is_moving)
+    step, before = manual_steps.build(scope, stored, weight, served, is_moving=is_moving)
     split = revision_pools.build_split(scope, step, before, versions.stable, canary)
-    return split, hand_steps.decide(scope, split, step, before)
+    return split, manual_steps.decide(scope, split, step, before)
 
 
 def _add_sizes(

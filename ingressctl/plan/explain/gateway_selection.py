@@ -47,42 +47,76 @@ def select_gateways(
     port, request = request.port, replace(request, port=0)
     if via:
         return _find_named(via, tables, topology), False
-    gateways = [(table, entry) for table in tables for entry in table.entries or ("",)]
-    gateways = [gateway for gateway in gateways if not topology.is_second_hop(gateway[1])]
-    is_local = cluster_dns.is_local_host(request, topology.reader)
-    is_related = (lambda _: False) if is_local else is_related
+    gateways = _list_candidates(request, tables, topology, is_related)
+    private, public = _divide_by_clients(gateways, request, topology)
+    private_matches = _keep_matching(private, request, port)
+    is_service = cluster_dns.is_service(request, topology.reader)
+    public_with_host = _keep(public, _has_host, request)
+    if private_matches or is_service:
+        public_with_host = _keep(public_with_host, _has_http_route, request)
+
+    if private_matches and not _keep(public_with_host, _has_matching_rule, request):
+        return [*private_matches, *_keep(public, _has_rejected_route, request)], True
+    if public_with_host:
+        return _drop_hostless_misses(public_with_host, request), False
+    if private_with_host := _keep(private, _has_host, request):
+        return private_with_host, True
+    if is_service:
+        return _find_named(gateway_topology.MESH, tables, topology), True
+    return [(table, entry) for table, entry in public if entry], False
+
+
+def _list_candidates(
+    request: Request,
+    tables: tuple[Table, ...],
+    topology: GatewayTopology,
+    is_related: IsRelated | None,
+) -> list[TableGateway]:
+    """Return the gateways that clients can call, except those with only an unrelated wildcard."""
     gateways = [
+        (table, entry)
+        for table in tables
+        for entry in table.entries or ("",)
+        if not topology.is_second_hop(entry)
+    ]
+    if not cluster_dns.is_local_host(request, topology.reader):
+        return [
+            item for item in gateways if not _has_only_unrelated_wildcard(item, request, is_related)
+        ]
+    return [
+        (table, entry)
+        for table, entry in gateways
+        if not _has_only_unrelated_wildcard((table, entry), request, lambda _: False)
+        or topology.is_addressed(entry, request.bare_host)
+    ]
+
+
+def _divide_by_clients(
+    gateways: list[TableGateway], request: Request, topology: GatewayTopology
+) -> tuple[list[TableGateway], list[TableGateway]]:
+    """Return the gateways at which the host is meant for in-cluster clients, and the others."""
+    private: list[TableGateway] = []
+    public: list[TableGateway] = []
+    for table, entry in gateways:
+        group = private if topology.is_called_inside(entry, request.bare_host) else public
+        group.append((table, entry))
+    return private, public
+
+
+def _keep(
+    gateways: list[TableGateway], test: Callable[[TableGateway, Request], bool], request: Request
+) -> list[TableGateway]:
+    return [gateway for gateway in gateways if test(gateway, request)]
+
+
+def _keep_matching(gateways: list[TableGateway], request: Request, port: int) -> list[TableGateway]:
+    """Return the gateways with a rule for the request, either without a port or on this one."""
+    return [
         gateway
         for gateway in gateways
-        if not _is_bystander(gateway, request, is_related)
-        or (is_local and topology.is_addressed(gateway[1], request.bare_host))
-    ]
-    private = [item for item in gateways if topology.is_called_inside(item[1], request.bare_host)]
-    local_names = {entry for _, entry in private}
-    public = [gateway for gateway in gateways if gateway[1] not in local_names]
-    private_matches = [
-        gateway
-        for gateway in private
         if _has_matching_rule(gateway, request)
         or (port and _has_matching_rule(gateway, replace(request, port=port)))
     ]
-    public_with_host = [gateway for gateway in public if _has_host(gateway, request)]
-    if private_matches or cluster_dns.is_service(request, topology.reader):
-        public_with_host = [item for item in public_with_host if _has_http_route(item, request)]
-    if private_matches and not any(
-        _has_matching_rule(gateway, request) for gateway in public_with_host
-    ):
-        return [
-            *private_matches,
-            *(gateway for gateway in public if _has_rejected_route(gateway, request)),
-        ], True
-    private_with_host = [gateway for gateway in private if _has_host(gateway, request)]
-    if not public_with_host and private_with_host:
-        return private_with_host, True
-    if not public_with_host and cluster_dns.is_service(request, topology.reader):
-        return _find_named(gateway_topology.MESH, tables, topology), True
-    public_with_host = _drop_hostless_misses(public_with_host, request)
-    return public_with_host or [gateway for gateway in public if gateway[1]], False
 
 
 def group_equivalent(
@@ -102,7 +136,9 @@ def group_equivalent(
     return groups
 
 
-def _is_bystander(gateway: TableGateway, request: Request, is_related: IsRelated | None) -> bool:
+def _has_only_unrelated_wildcard(
+    gateway: TableGateway, request: Request, is_related: IsRelated | None
+) -> bool:
     """Return whether a gateway matches the host only with an unrelated wildcard."""
     table, entry = gateway
     if is_related is None or not table.hosts:
@@ -120,7 +156,9 @@ def _drop_hostless_misses(gateways: list[TableGateway], request: Request) -> lis
     kept = [
         gateway
         for gateway in gateways
-        if not _is_bystander(gateway, request, lambda host: not {"", "*"} & {*host.hosts})
+        if not _has_only_unrelated_wildcard(
+            gateway, request, lambda host: not {"", "*"} & {*host.hosts}
+        )
         or _has_matching_rule(gateway, request)
     ]
     return kept if any(_has_matching_rule(gateway, request) for gateway in kept) else gateways

@@ -6,7 +6,8 @@ and Knative configuration, and from Services that share an Istio Gateway's selec
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Container, Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass
 from typing import Literal
 
 from ingressctl.api.formats.mappings import get_mapping, list_items
@@ -177,70 +178,114 @@ class GatewayTopology(Record):
         return self.knative_local[0][0] if exists else ""
 
 
+@dataclass
+class _Discovery:
+    """The local gateways found so far, and the gateway behind each Service's DNS name."""
+
+    local: set[str]
+    by_host: dict[str, str]
+
+    def map_services(self, gateways: Iterable[tuple[str, str]]) -> None:
+        """Record the Service of each gateway that has one, replacing earlier entries."""
+        self.by_host |= {service: name for name, service in gateways if service}
+
+    def add_kserve_gateway(
+        self,
+        ingress: configmaps.IngressConfig,
+        knative: knative_gateways.KnativeGateways,
+        reader: Reader,
+    ) -> None:
+        """Add KServe's `localGateway`, and the Services that its settings name."""
+        if not ingress.localGateway:
+            return
+        name = _normalize(ingress.localGateway)
+        self.local.add(name)
+        is_qualified = "/" in name
+        if not is_qualified:  # Istio looks for it in the namespace of each route
+            services = reader.list(INFERENCE_SERVICE)
+            self.local.update(f"{ref_of(obj).namespace}/{name}" for obj in services)
+        own = gateway_services.qualify(ingress.localGatewayService, reader)
+        if own and (is_qualified or own not in self.by_host):
+            self.by_host[own] = name
+        # Knative's Service differs where KServe has a local gateway of its own.
+        if of_knative := ingress.knativeLocalGatewayService:
+            self.by_host.setdefault(of_knative, knative.local[0][0] if knative.local else name)
+
+    def add_marked_gateways(self, reader: Reader) -> None:
+        """Add the Gateways that are marked as local, with their Services."""
+        marked = {service: name for name, service in gateway_services.list_marked(reader)}
+        self.local.update(marked.values())
+        self.by_host |= marked
+
+    def add_envoy_gateways(self, hop: envoy_hop.EnvoyHop | None, reader: Reader) -> None:
+        """Add the built-in gateway's listeners for KIngresses and for the second hop."""
+        if reader.has_any(ingresses.KIND):
+            envoy = envoy_gateways.get_local(reader.settings)
+            self.local.add(envoy.entry.name)
+            self.by_host.setdefault(envoy.host, envoy.entry.name)
+        if hop:
+            self.local.add(hop.local_entry.name)
+            for ref, entry in zip(hop.services, (hop.public_entry, hop.local_entry), strict=True):
+                self.by_host[get_dns_name(Service(ref.namespace, ref.name), reader)] = entry.name
+
+    def add_llm_gateways(
+        self, gateways: Mapping[str, GatewayService], configured: Container[str], reader: Reader
+    ) -> None:
+        """Add the Gateways of LLMInferenceServices. A `configured` one keeps its role."""
+        for name, service in gateways.items():
+            self.by_host.setdefault(get_dns_name(Service(*service.ref[2:]), reader), name)
+            if service.is_private and name not in configured:
+                self.local.add(name)
+
+
 def discover(reader: Reader) -> GatewayTopology:
     """Discover the gateways in the snapshot."""
     knative, contour = knative_gateways.find_in_use(reader), find_contour_classes(reader)
     istio_public, istio_local = _list_istio_gateways(reader)
-    by_host = _match_by_selector(reader)
-    local = {MESH, *(name for name, _ in (*knative.local, *contour.local)), *istio_local}
-    by_host |= {service: name for name, service in (*knative.public, *knative.local) if service}
-    ingress = config.load_ingress_or_default(reader)
-    if ingress.localGateway:
-        name = _normalize(ingress.localGateway)
-        local.add(name)
-        is_qualified = "/" in name
-        if not is_qualified:  # Istio looks for it in the namespace of each route
-            local.update(
-                f"{ref_of(obj).namespace}/{name}" for obj in reader.list(INFERENCE_SERVICE)
-            )
-        own = gateway_services.qualify(ingress.localGatewayService, reader)
-        of_knative = ingress.knativeLocalGatewayService
-        if own and (is_qualified or own not in by_host):
-            by_host[own] = name
-        if of_knative:  # it differs where KServe has a local gateway of its own
-            by_host.setdefault(of_knative, knative.local[0][0] if knative.local else name)
-    marked = {service: name for name, service in gateway_services.list_marked(reader)}
-    local.update(marked.values())
-    by_host |= marked
-    # KServe's default may name another Gateway for this Service than the one that Knative binds.
-    has_config = reader.exists(
-        Ref("", "ConfigMap", reader.settings.knative_namespace, "config-istio")
-    )
-    if has_config or _uses_only("gateway-api", reader):
-        by_host |= {service: name for name, service in knative.local if service}
-    by_host |= {service: name for name, service in (*contour.public, *contour.local)}
-    by_host = _map_kourier_services(reader) | by_host
-    if reader.has_any(ingresses.KIND):
-        envoy = envoy_gateways.get_local(reader.settings)
-        local.add(envoy.entry.name)
-        by_host.setdefault(envoy.host, envoy.entry.name)
-    if hop := envoy_hop.load(reader):
-        local.add(hop.local_entry.name)
-        for ref, entry in zip(hop.services, (hop.public_entry, hop.local_entry), strict=True):
-            by_host[get_dns_name(Service(ref.namespace, ref.name), reader)] = entry.name
+    ingress, hop = config.load_ingress_or_default(reader), envoy_hop.load(reader)
     public = {
         *(name for name, _ in (*knative.public, *contour.public)),
         *istio_public,
         *map(_normalize, ingress.gateways),
         *filter(None, (ingress.kserveIngressGateway, ingress.ingressClassName)),
     }
-    configured = local | public
+
+    # Several settings can name the same Service, so the order of these steps matters.
+    found = _Discovery({MESH, *istio_local}, _match_by_selector(reader))
+    found.local.update(name for name, _ in (*knative.local, *contour.local))
+    found.map_services((*knative.public, *knative.local))
+    found.add_kserve_gateway(ingress, knative, reader)
+    found.add_marked_gateways(reader)
+    # KServe's default may name another Gateway for this Service than the one that Knative binds.
+    if _has_knative_gateway_settings(reader):
+        found.map_services(knative.local)
+    found.map_services((*contour.public, *contour.local))
+    found.by_host = _map_kourier_services(reader) | found.by_host
+    found.add_envoy_gateways(hop, reader)
+    configured = found.local | public
     llm_gateways = dict(_iter_llm_gateways(reader))
-    for name, found in llm_gateways.items():
-        by_host.setdefault(get_dns_name(Service(*found.ref[2:]), reader), name)
-        local.update([name] if found.is_private and name not in configured else [])
+    found.add_llm_gateways(llm_gateways, configured, reader)
+
     first = contour.local if _uses_only("contour", reader) else ()
     return GatewayTopology(
-        frozenset(local - public),
-        frozenset(configured),
-        by_host,
-        reader,
-        (*first, *knative.local),
-        frozenset(public),
-        (hop.public_entry.name, hop.local_entry.name) if hop else (),
-        {name: _map_listeners(name, reader) for name in llm_gateways if name not in configured},
-        frozenset(local & public),
+        private=frozenset(found.local - public),
+        configured=frozenset(configured),
+        by_host=found.by_host,
+        reader=reader,
+        knative_local=(*first, *knative.local),
+        public=frozenset(public),
+        hop_listeners=(hop.public_entry.name, hop.local_entry.name) if hop else (),
+        service_ports={
+            name: _map_listeners(name, reader) for name in llm_gateways if name not in configured
+        },
+        shared=frozenset(found.local & public),
     )
+
+
+def _has_knative_gateway_settings(reader: Reader) -> bool:
+    """Return whether config-istio exists, or Knative uses Gateway API instead of Istio."""
+    ref = Ref(*CONFIG_MAP, reader.settings.knative_namespace, "config-istio")
+    return reader.exists(ref) or _uses_only("gateway-api", reader)
 
 
 def _map_kourier_services(reader: Reader) -> dict[str, str]:

@@ -211,47 +211,68 @@ def relevant(
     targets of a kept graph and of user-written routes are kept too.
     For the model host, its members are kept.
     """
+    candidates = frozenset(refs)
     try:
         ingress = config.load_ingress(Reader(world, settings, providers={}))
     except configmaps.ConfigError:
-        return frozenset(refs)
-    templates = (ingress.domainTemplate, *filter(None, [ingress.pathTemplate]))
-    if not all(_NAME.search(template) for template in templates):
-        return frozenset(refs)
-    text = f"{request.bare_host} {request.path}".lower()
-    is_for_models = bool(ingress.modelHost) and request.bare_host.startswith(ingress.modelHost)
-    candidates = frozenset(refs)
+        return candidates
+    if not _has_name_in_templates(ingress):
+        return candidates
     referenced = references.list_names(world)
     # Any service can declare the host of pathTemplate, and so hide a user's wildcard route there.
-    shared = (
-        *(ingress.pathTemplateHosts or (ingress.ingressDomain,)),
-        *ingress.additionalIngressDomains,
-    )
-    is_shared = ingress.pathTemplate and any(
-        host_matches(name.lower(), request.bare_host) for name in shared
-    )
-    is_named = any(
-        ref.group_kind in _NAME_IN_HOST_KINDS and ref.name in request.path for ref in candidates
-    )
-    if is_shared and (referenced or not is_named):
+    if _is_shared_host(request.bare_host, ingress) and (
+        referenced or not _is_any_named(candidates, request.path)
+    ):
         return candidates
-    kept = frozenset(
-        ref
-        for ref in candidates
-        if ref.group_kind not in _NAME_IN_HOST_KINDS
-        or ref.name in text
-        or ref.name in referenced
-        or (is_for_models and lists_models(world.get(ref) or {}))
-    )
-    # Which tags a service refuses depends on the other steps of the graphs that call it.
+    text = f"{request.bare_host} {request.path}".lower()
+    is_for_models = bool(ingress.modelHost) and request.bare_host.startswith(ingress.modelHost)
+
+    def may_serve(ref: Ref) -> bool:
+        if ref.group_kind not in _NAME_IN_HOST_KINDS or ref.name in text or ref.name in referenced:
+            return True
+        return is_for_models and lists_models(world.get(ref) or {})
+
+    kept = frozenset(filter(may_serve, candidates))
+    if request.headers:
+        kept |= _find_callers_of_tagged(candidates, kept, world)
+    return kept | (candidates & _find_graph_targets(kept, world))
+
+
+def _has_name_in_templates(ingress: configmaps.IngressConfig) -> bool:
+    """Return whether every generated host and path contains its object's name."""
+    templates = (ingress.domainTemplate, *filter(None, [ingress.pathTemplate]))
+    return all(_NAME.search(template) for template in templates)
+
+
+def _is_shared_host(host: str, ingress: configmaps.IngressConfig) -> bool:
+    """Return whether services share this host, each with a path from `pathTemplate`."""
+    if not ingress.pathTemplate:
+        return False
+    shared = ingress.pathTemplateHosts or (ingress.ingressDomain,)
+    names = (*shared, *ingress.additionalIngressDomains)
+    return any(host_matches(name.lower(), host) for name in names)
+
+
+def _is_any_named(refs: Iterable[Ref], path: str) -> bool:
+    """Return whether a path contains the name of one of the services or graphs."""
+    return any(ref.group_kind in _NAME_IN_HOST_KINDS and ref.name in path for ref in refs)
+
+
+def _find_callers_of_tagged(
+    candidates: Iterable[Ref], services: Iterable[Ref], world: Snapshot
+) -> set[Ref]:
+    """Return the graphs among `candidates` that call one of the `services` with tag routing.
+
+    Which tags a service refuses depends on the other steps of the graphs that call it.
+    """
     tagged = {
         ref
-        for ref in kept
+        for ref in services
         if inferenceservices.TAG_ANNOTATION in annotations_of(world.get(ref) or {})
     }
-    if tagged and request.headers:
-        kept |= {ref for ref in candidates if tagged & _find_graph_targets((ref,), world)}
-    return kept | (candidates & _find_graph_targets(kept, world))
+    if not tagged:
+        return set()
+    return {ref for ref in candidates if tagged & _find_graph_targets((ref,), world)}
 
 
 _NAME_IN_HOST_KINDS = (inferenceservices.KIND, inferencegraphs.KIND)

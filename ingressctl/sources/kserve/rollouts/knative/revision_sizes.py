@@ -149,19 +149,15 @@ def build_patches(
     is_quota_full: bool = False,
 ) -> Iterator[Patch]:
     """Yield the patches of the revisions, and of the KIngress of each frozen Route."""
-    is_rejected = progress.phase == "RolledBack"
-    needed = [item.stable for item in versions]
-    if not is_rejected:
-        needed += (item.latest for item in versions)
-    is_draining = wait is not None and wait.reason == Reason.DRAINING
+    has_shortage = _has_shortage(versions, progress)
     is_exchanging = bool(sizing.size and sizing.size.exchange_at)
-    has_shortage = any(revision.shortage for revision in needed)
     is_short = is_exchanging or has_shortage
-    needs_room = is_quota_full or is_draining or is_short
     if progress.is_complete:
         # A released revision of an HPA gets a pod again. Parking it for the quota that this fills
         # would repeat without end.
         needs_room = has_shortage
+    else:
+        needs_room = is_quota_full or is_short or _is_draining(wait)
     # A revision that was stopped under load would start again, where no pod is spare.
     needs_room = needs_room or pod_pools.has_no_spare(scope)
     is_over = progress.is_complete and not (sizing.size or needs_room)
@@ -177,25 +173,58 @@ def build_patches(
             keeps_parked=not is_over,
         )
         if item.name == progress.canary:
-            upkeep = replace(
-                upkeep,
-                scales=_list_scales(scope, item, progress, sizing),
-                loading=item.latest.name if _is_loading_late(scope, item.latest, sizing) else "",
-            )
-            if _is_unstarted(item.latest, progress):
-                upkeep = replace(upkeep, unstarted=item.latest.name)
-            is_in_the_way = is_short or revision_upkeep.is_parked(scope, item.latest.name)
-            if sizing.leaving_share and is_in_the_way:  # the new canary would take the freed room
-                upkeep = replace(upkeep, used={*upkeep.used} - {item.latest.name})
+            upkeep = _add_canary_sizes(scope, upkeep, item, progress, sizing, is_short=is_short)
         elif item.has_new_model:
-            pods = None if is_rejected else _size_follower(scope, item)
-            sizes = ((item.stable, None), (item.latest, Scale(pods) if pods else None))
-            upkeep = replace(upkeep, scales=_apply_bounds(scope, sizes))
+            upkeep = replace(upkeep, scales=_list_follower_scales(scope, item, progress))
         elif sizing.size:
             upkeep = replace(upkeep, unchanged=(item.stable.name,))
         yield from revision_upkeep.build_patches(scope, item.name, upkeep)
         if item.stable.has_ready_pod and scope.reader.snapshot.is_live:
             yield from frozen_routes.lower_shares(scope, item.routing, item.stable.name)
+
+
+def _has_shortage(versions: Sequence[Versions], progress: Progress) -> bool:
+    """Return whether a revision cannot get its pods. A rolled-back one needs none."""
+    needed = [item.stable for item in versions]
+    if progress.phase != "RolledBack":
+        needed += (item.latest for item in versions)
+    return any(revision.shortage for revision in needed)
+
+
+def _is_draining(wait: Wait | None) -> bool:
+    return wait is not None and wait.reason == Reason.DRAINING
+
+
+def _add_canary_sizes(
+    scope: ServiceScope,
+    upkeep: Upkeep,
+    canary: Versions,
+    progress: Progress,
+    sizing: Sizing,
+    *,
+    is_short: bool,
+) -> Upkeep:
+    """Add the sizes of the component with the plan, and the state of its latest revision."""
+    latest = canary.latest
+    upkeep = replace(
+        upkeep,
+        scales=_list_scales(scope, canary, progress, sizing),
+        loading=latest.name if _is_loading_late(scope, latest, sizing) else "",
+        unstarted=latest.name if _is_unstarted(latest, progress) else "",
+    )
+    is_in_the_way = is_short or revision_upkeep.is_parked(scope, latest.name)
+    if sizing.leaving_share and is_in_the_way:  # the new canary would take the freed room
+        return replace(upkeep, used={*upkeep.used} - {latest.name})
+    return upkeep
+
+
+def _list_follower_scales(
+    scope: ServiceScope, follower: Versions, progress: Progress
+) -> dict[str, Scale | None]:
+    """Return the sizes of the revisions of a changed transformer or explainer."""
+    pods = None if progress.phase == "RolledBack" else _size_follower(scope, follower)
+    sizes = ((follower.stable, None), (follower.latest, Scale(pods) if pods else None))
+    return _apply_bounds(scope, sizes)
 
 
 def _is_loading_late(scope: ServiceScope, canary: Revision, sizing: Sizing) -> bool:

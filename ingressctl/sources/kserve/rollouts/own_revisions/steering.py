@@ -86,7 +86,10 @@ def steer(
     components: Sequence[Component],
     sizing: Sizing,
 ) -> Steering:
-    """`scope` and `progress` have the share that the canary can get for now."""
+    """Override the traffic targets of each component whose latest revision must not serve yet.
+
+    `scope` and `progress` have the share that the canary can get for now.
+    """
     if progress.is_complete:
         return Steering(scope)
     if not progress.is_accepted:
@@ -95,37 +98,68 @@ def steer(
     if not (canary.stable.name and canary.desired):
         return Steering(scope)
     changed = [item for item in followers if item.has_new_model]
-    traffic, wait = {}, None
     if scope.reader.snapshot.is_live:
-        late = next(
-            (item for item in changed if revision_sizes.is_late(scope, item, progress)), None
-        )
-        wait = target.wait_for_follower(late.name, late.latest.shortage) if late else None
+        wait = _wait_for_followers(scope, progress, changed)
         is_ready = canary.latest.can_serve(progress) and not wait
         is_released = progress.is_accepted and is_ready and progress.weight == FULL_PERCENT
-        # A lone accepted model takes over once it is ready, even if the controller is down then.
-        is_automatic = progress.is_accepted and not changed and _is_latest_harmless(canary)
-        is_new = canary.latest.name != canary.stable.name
         tags = route_pins.list_tags(canary.routing)
-        if leaving := revision_sizes.route_leaving(sizing, canary.stable.name, tags):
-            traffic[canary.name] = leaving
-        elif canary.stable.raw and not (is_ready or is_automatic):
-            traffic[canary.name] = _withhold_canary(scope, canary, progress)
-        elif is_ready and is_new and _is_checked_with_all_traffic(plan, progress):
-            traffic[canary.name] = _give_all(canary)
-    else:  # a preview shows the end of a start, but keeps what the controller has withheld
-        is_released = progress.is_accepted
-        stored = [dict(item) for item in route_pins.list_targets(canary.routing)]
-        is_withheld = progress.served == 0 or not any(item.get("latestRevision") for item in stored)
-        if stored and is_withheld and canary.latest.name:
-            traffic[canary.name] = stored
-    for follower in () if is_released else changed:
-        traffic[follower.name] = _withhold(scope, follower, progress, ())
+        targets = revision_sizes.route_leaving(sizing, canary.stable.name, tags)
+        targets = targets or _build_canary_targets(
+            scope, plan, progress, canary, is_ready=is_ready, is_alone=not changed
+        )
+    else:
+        wait, is_released = None, progress.is_accepted
+        targets = _list_withheld_targets(canary, progress)
+    traffic = {canary.name: targets} if targets else {}
+    if not is_released:
+        traffic |= {item.name: _withhold(scope, item, progress, ()) for item in changed}
     service = scope.service.with_raw(knative_traffic.override(scope.service.raw, traffic))
-    is_down = not progress.is_accepted and any(
-        item.stable.raw and item.stable.is_down for item in changed
-    )
+    is_down = not progress.is_accepted and _is_any_stable_down(changed)
     return Steering(replace(scope, service=service), bool(changed), wait, is_down)
+
+
+def _wait_for_followers(
+    scope: ServiceScope, progress: Progress, changed: Sequence[Component]
+) -> Wait | None:
+    """Return the wait for the first changed transformer or explainer that is not ready."""
+    for follower in changed:
+        if revision_sizes.is_late(scope, follower, progress):
+            return target.wait_for_follower(follower.name, follower.latest.shortage)
+    return None
+
+
+def _build_canary_targets(
+    scope: ServiceScope,
+    plan: Plan,
+    progress: Progress,
+    canary: Component,
+    *,
+    is_ready: bool,
+    is_alone: bool,
+) -> list[Target]:
+    """Return the targets that replace the step's `canaryTrafficPercent`, or [] if it can apply."""
+    if is_ready:
+        is_new = canary.latest.name != canary.stable.name
+        return _give_all(canary) if is_new and _is_checked_with_all_traffic(plan, progress) else []
+    # A lone accepted model takes over once it is ready, even if the controller is down then.
+    is_automatic = progress.is_accepted and is_alone and _is_latest_harmless(canary)
+    if is_automatic or not canary.stable.raw:
+        return []
+    return _withhold_canary(scope, canary, progress)
+
+
+def _list_withheld_targets(canary: Component, progress: Progress) -> list[Target]:
+    """Return the stored targets if the controller has withheld traffic with them, or else [].
+
+    A preview keeps those, although it otherwise shows the state after the pods have started.
+    """
+    stored = [dict(item) for item in route_pins.list_targets(canary.routing)]
+    is_withheld = progress.served == 0 or not any(item.get("latestRevision") for item in stored)
+    return stored if is_withheld and canary.latest.name else []
+
+
+def _is_any_stable_down(components: Sequence[Component]) -> bool:
+    return any(item.stable.raw and item.stable.is_down for item in components)
 
 
 def _resume_followers(scope: ServiceScope, canary: str) -> ServiceScope:

@@ -68,10 +68,7 @@ def _find_arrival(
     routes = stored_alias.list_routes(service, reader)
     kinds = reader.providers[gateway.provider].kinds
     own = [route for route in routes if kind_of(route) in kinds]
-    host = in_cluster.list_alias_hosts(service, reader)[0].name
-    attached = {
-        name for obj in own for name in get_format(obj, reader.providers).list_gateways(obj, host)
-    }
+    attached = _list_attached_gateways(service, own, reader)
     # Routes that are served over xDS have no object, and are sent before the alias is written.
     is_attached = gateway.name in attached or not kinds
     is_loaded = is_attached and _is_loaded(service, gateway, own, reader, now)
@@ -79,34 +76,23 @@ def _find_arrival(
         is_loaded or split.probe_result is not None or not _is_report_awaited(own, reader, now)
     )
 
-    alias, current = (
-        stored_alias.find(service, reader),
-        stored_alias.read_gateway_host(service, reader),
-    )
+    current = stored_alias.read_gateway_host(service, reader)
     # A new alias starts at the gateway. A connection to the predictor would bypass it for good.
-    has_arrived = alias is None or current == gateway.host
-    holds_target = not (has_arrived or (is_loaded and split.is_confirmed))
-    is_returning = not (has_arrived or holds_target or current) or (
-        stored_alias.read_result(service, reader) == RETURNED
-        and _is_cached(alias, waits.DNS_SECONDS, reader, now)
-    )
+    has_arrived = stored_alias.find(service, reader) is None or current == gateway.host
+    may_arrive = is_loaded and split.is_confirmed
+    leaves_predictor = may_arrive and not has_arrived and not current
+    is_returning = leaves_predictor or _has_just_returned(service, reader, now)
+
     is_usable = split.is_confirmed and bool(current) and not is_returning
-    holds_callers = _has_callers(service, reader) and _holds_callers(
-        service, is_usable, reader, now
-    )
-    is_sent_here = in_cluster.is_named_by_transformer(service, reader) and not in_cluster.has_moved(
-        service, reader
-    )
+    holds_callers = _holds_callers(service, is_usable, reader, now)
+    is_sent_here = _is_transformer_sent_to_alias(service, reader)
     former = tuple(sorted(attached - {gateway.name}))
-    if current == gateway.host:
-        has_former = bool(former) or len(own) < len(routes)
-        is_leaving = has_former and _is_cached(alias, waits.DNS_SECONDS, reader, now)
-    else:
-        is_leaving = bool(current)
+    has_former_route = bool(former) or len(own) < len(routes)
+    is_leaving = _is_leaving_gateway(service, gateway, has_former_route, reader, now)
     return AliasWait(
         holds_callers=holds_callers,
         holds_transformer=holds_callers and is_sent_here,
-        holds_target=holds_target,
+        holds_target=not (has_arrived or may_arrive),
         is_returning=is_returning,
         keeps_former_route=is_leaving,
         former_gateways=former if is_leaving else (),
@@ -114,10 +100,52 @@ def _find_arrival(
     )
 
 
+def _list_attached_gateways(
+    service: InferenceService, routes: list[Raw], reader: Reader
+) -> set[str]:
+    """Return the gateways at which the stored routes serve the alias."""
+    host = in_cluster.list_alias_hosts(service, reader)[0].name
+    return {
+        name
+        for obj in routes
+        for name in get_format(obj, reader.providers).list_gateways(obj, host)
+    }
+
+
+def _has_just_returned(service: InferenceService, reader: Reader, now: datetime) -> bool:
+    """Return whether the alias is back at a gateway, but DNS caches may lead to the predictor."""
+    if stored_alias.read_result(service, reader) != RETURNED:
+        return False
+    return _is_cached(stored_alias.find(service, reader), waits.DNS_SECONDS, reader, now)
+
+
+def _is_transformer_sent_to_alias(service: InferenceService, reader: Reader) -> bool:
+    """Return whether the transformer's spec names the alias, which its pods do not call yet."""
+    is_named = in_cluster.is_named_by_transformer(service, reader)
+    return is_named and not in_cluster.has_moved(service, reader)
+
+
+def _is_leaving_gateway(
+    service: InferenceService,
+    gateway: LocalGateway,
+    has_former_route: bool,
+    reader: Reader,
+    now: datetime,
+) -> bool:
+    """Return whether the alias, or a DNS cache, still leads callers to a previous gateway."""
+    current = stored_alias.read_gateway_host(service, reader)
+    if current != gateway.host:
+        return bool(current)
+    alias = stored_alias.find(service, reader)
+    return has_former_route and _is_cached(alias, waits.DNS_SECONDS, reader, now)
+
+
 def _holds_callers(
     service: InferenceService, is_usable: bool, reader: Reader, now: datetime
 ) -> bool:
     """Return whether the callers must use the predictor's Service. A quota may refuse the alias."""
+    if not _has_callers(service, reader):
+        return False
     alias = stored_alias.find(service, reader)
     if alias is None:
         return True

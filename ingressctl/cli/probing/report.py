@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from typing import Any
 
 from ingressctl.cli.output import console, table_format
@@ -11,6 +11,7 @@ from ingressctl.cli.output.printer_columns import TextTable
 from ingressctl.core.results.outcome import Finding
 from ingressctl.plan.probe.observations import Outcome
 from ingressctl.plan.probe.probes import MAX_SAMPLES
+from ingressctl.plan.probe.urls import Url
 from ingressctl.plan.probe.verdicts import Result
 
 _COLORS = {"ok": "green", "warning": "yellow", "not checked": "yellow", "failed": "red"}
@@ -53,15 +54,24 @@ def to_json(results: Sequence[Result], found: Sequence[Finding]) -> dict[str, An
 
 def _summarize_gaps(results: Sequence[Result]) -> Iterator[str]:
     """Yield what the run has not shown about the models, even where its rows are ok."""
-    sampled = (item for item in results if item.probe.is_sampled and not item.probe.url.tag_header)
-    published = [item for item in sampled if not item.probe.expected.redirects]
+    published = list(filter(_is_public_sample, results))
+    yield from _summarize_unreached(published)
+    if unnamed := _collect_urls(published, _has_unchecked_split):
+        count = console.pluralize(len(unnamed), "URL")
+        yield f"The split of {count} was not checked, because the responses name no variant."
+    if recovered := sum(map(_has_recovered, results)):
+        yield f"{console.pluralize(recovered, 'probe')} passed only when repeated."
+    if capped := _collect_urls(published, lambda item: item.probe.sample_size > MAX_SAMPLES):
+        count = console.pluralize(len(capped), "URL")
+        yield f"At {count}, a backend's share is so small that {MAX_SAMPLES} requests may miss it."
+
+
+def _summarize_unreached(published: Sequence[Result]) -> Iterator[str]:
+    """Count the public URLs at which no request reached a model, with one line for each cause."""
     urls = {item.probe.url for item in published}
-    unreached = urls - {
-        item.probe.url for item in published if item.observed.may_have_reached_model
-    }
-    by_knative = unreached & {item.probe.url for item in published if item.observed.is_from_knative}
-    refused = (item for item in published if item.observed.outcome is Outcome.REFUSED)
-    protected = (unreached - by_knative) & {item.probe.url for item in refused if not item.findings}
+    unreached = urls - _collect_urls(published, lambda item: item.observed.may_have_reached_model)
+    by_knative = unreached & _collect_urls(published, lambda item: item.observed.is_from_knative)
+    protected = (unreached - by_knative) & _collect_urls(published, _is_refused_as_expected)
     if failing := unreached - by_knative - protected:
         yield f"{len(failing)} of {console.pluralize(len(urls), 'public URL')} reached no model."
     if by_knative:
@@ -70,16 +80,27 @@ def _summarize_gaps(results: Sequence[Result]) -> Iterator[str]:
     if protected:
         count = console.pluralize(len(protected), "protected URL")
         yield f"{count} refused the anonymous request as expected, so no model was asked."
-    answered = (item for item in published if item.observed.outcome is Outcome.ANSWERED)
-    split = (item for item in answered if item.probe.expected.smallest_share < 1)
-    if unnamed := {item.probe.url for item in split if not item.observed.variant_counts}:
-        count = console.pluralize(len(unnamed), "URL")
-        yield f"The split of {count} was not checked, because the responses name no variant."
-    if recovered := sum(map(_has_recovered, results)):
-        yield f"{console.pluralize(recovered, 'probe')} passed only when repeated."
-    if capped := {item.probe.url for item in published if item.probe.sample_size > MAX_SAMPLES}:
-        count = console.pluralize(len(capped), "URL")
-        yield f"At {count}, a backend's share is so small that {MAX_SAMPLES} requests may miss it."
+
+
+def _collect_urls(results: Sequence[Result], test: Callable[[Result], bool]) -> set[Url]:
+    return {result.probe.url for result in results if test(result)}
+
+
+def _is_public_sample(result: Result) -> bool:
+    """Return whether a probe samples a URL's ordinary traffic, with no tag and no redirect."""
+    probe = result.probe
+    return probe.is_sampled and not probe.url.tag_header and not probe.expected.redirects
+
+
+def _is_refused_as_expected(result: Result) -> bool:
+    return result.observed.outcome is Outcome.REFUSED and not result.findings
+
+
+def _has_unchecked_split(result: Result) -> bool:
+    """Return whether a URL splits its traffic, but its responses name no variant."""
+    is_answered = result.observed.outcome is Outcome.ANSWERED
+    is_split = is_answered and result.probe.expected.smallest_share < 1
+    return is_split and not result.observed.variant_counts
 
 
 def _has_recovered(result: Result) -> bool:

@@ -218,29 +218,35 @@ class Accounting:
 
     def _list_unread(self, change: ObjectChange) -> list[str]:
         """Name the changed fields that nothing evaluates, or the kind if nothing reads it."""
+        if self._needs_no_review(change):
+            return []
         rules, kind = get_rules(change.ref), change.ref.kind
-        # Other findings report these deletions.
-        if change.after is None and (change.ref in self.lost or kind in ("Namespace", "Secret")):
-            return []
-        # Installing the platform cannot harm models that do not exist yet.
-        if change.before is None and kind in _INSTALLER_KINDS and not self.related.has_models:
-            return []
-        if change.ref.group_kind == AUTHORIZATION_POLICY and self._guards_other_hosts(change):
-            return []
         if change.ref.group_kind == DESTINATION_RULE and self._concerns_only_picker(change):
             rules = field_rules.PICKER_RULE
-        found = _list_unchecked(change, rules or FieldRules())
         if rules is None:
-            is_added_or_deleted = change.before is None or change.after is None
-            old, new = map(leaves.get_content, (change.before, change.after))
-            is_edited = old != new and not change.has_server_fields
-            return [kind] if found or is_added_or_deleted or is_edited else []
+            return [kind] if _is_unread_kind_changed(change) else []
+        found = self._drop_harmless_fields(_list_unchecked(change, rules), change)
+        newer = newer_fields.list_changed(change.before, change.after)
+        return [*(f"{format_field(leaf)} of {kind}" for leaf in found), *newer]
+
+    def _needs_no_review(self, change: ObjectChange) -> bool:
+        """Return whether another finding reports a change, or it cannot affect a model."""
+        kind = change.ref.kind
+        # Other findings report these deletions.
+        if change.after is None and (change.ref in self.lost or kind in ("Namespace", "Secret")):
+            return True
+        # Installing the platform cannot harm models that do not exist yet.
+        if change.before is None and kind in _INSTALLER_KINDS and not self.related.has_models:
+            return True
+        return change.ref.group_kind == AUTHORIZATION_POLICY and self._guards_other_hosts(change)
+
+    def _drop_harmless_fields(self, found: list[Leaf], change: ObjectChange) -> list[Leaf]:
+        """Drop a new model's usual annotations, and a label that only OpenShift AI reads."""
         if change.before is None and is_model(change.ref):
             found = [leaf for leaf in found if not self._is_usual_annotation(leaf, change.ref)]
         if change.ref.group_kind == INFERENCE_GRAPH and not self.may_be_openshift_ai:
             found = [leaf for leaf in found if not field_rules.is_exposed_label(leaf)]
-        newer = newer_fields.list_changed(change.before, change.after)
-        return [*(f"{format_field(leaf)} of {kind}" for leaf in found), *newer]
+        return found
 
     def _guards_other_hosts(self, change: ObjectChange) -> bool:
         """Return whether a policy only denies requests for hosts that cannot lead to a model.
@@ -390,6 +396,14 @@ def get_rules(ref: Ref) -> FieldRules | None:
         is_read = folder_filter.is_routing_config(ref.name)
         return field_rules.ROUTING_CONFIG if is_read else FieldRules()
     return field_rules.RULES.get(ref.group_kind)
+
+
+def _is_unread_kind_changed(change: ObjectChange) -> bool:
+    """Return whether an object of a kind without field rules is created, deleted or edited."""
+    if change.before is None or change.after is None or _list_unchecked(change, FieldRules()):
+        return True
+    old, new = map(leaves.get_content, (change.before, change.after))
+    return old != new and not change.has_server_fields
 
 
 def _list_unchecked(change: ObjectChange, rules: FieldRules) -> list[Leaf]:

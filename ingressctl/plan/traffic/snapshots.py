@@ -6,7 +6,7 @@ a proxy. These are derived from the base's own specs, or they would all appear t
 
 from __future__ import annotations
 
-from collections.abc import Container, Iterator
+from collections.abc import Collection, Container, Iterator
 from datetime import datetime
 
 from ingressctl.api.records import replace
@@ -27,6 +27,7 @@ from ingressctl.plan.traffic.routing_state import RoutingState
 from ingressctl.reconcile import pipeline
 from ingressctl.reconcile.admission import admission_review
 from ingressctl.reconcile.diff import workload_updates
+from ingressctl.reconcile.pipeline import ReconcileResult
 
 
 def read_state(
@@ -46,20 +47,8 @@ def simulate_base(preview: ObjectChanges, reader: Reader, now: datetime) -> Simu
     Only the owners that the change affects are reconciled. The others share the preview's result.
     """
     base, after = preview.overlay.base, preview.simulation
-    # Collect what the change removes or edits.
     removed = {ref for ref in map(ref_of, base) if after.snapshot.get(ref) is None}
-    edited = [item.ref for item in preview.sections if item.own]
-    if reader.settings.replaces_serving:  # Serving changes objects that are sources themselves
-        edited += (change.ref for change in preview.iter_changes())
-    changes = engine.ChangeSet((*removed, *edited))
-    # Host claims decide routes, which are taken from the base unless only a proxy has them.
-    changes.sources &= any(step.output.routes for step in after.steps)
-    if changes.sources and all(ref.group_kind in pipeline.SOURCES for ref in preview.changed):
-        changes.hosts = engine.list_moved_hosts(changes.refs, base, after.snapshot, reader.settings)
-    # An owner that read none of it has the same result in both states. Reconcile the others.
-    shared = {step.ref: step for step in after.steps if not changes.affects(step)}
-    if preview.overlay.base_platform:
-        shared = {}
+    shared = _find_shared_steps(preview, removed, reader.settings)
     owners = {
         ref: obj
         for ref in sorted((*removed, *(step.ref for step in after.steps)))
@@ -67,19 +56,54 @@ def simulate_base(preview: ObjectChanges, reader: Reader, now: datetime) -> Simu
     }
     base = base.overlay(_iter_missing_configuration(preview))
     result = _reconcile(base, owners, preview.overlay, reader, now)
-    # Of everything that was generated, add only the workloads that the base lacks. An export
-    # without any of its objects does not show that it has no routes, so it gets those too.
     bare = {ref for ref in reader.settings.exported if presence.is_bare_export(ref, reader)}
     missing = (
-        obj
-        for snapshot, refs in ((result.snapshot, owners), (after.snapshot, shared))
-        if refs
-        for obj in snapshot
-        if (workload_updates.is_workload(obj) or (bare and controller_ref(obj) in bare))
-        and controller_ref(obj) in refs
-        and base.get(ref_of(obj)) is None
+        *_iter_missing_children(base, result.snapshot, owners, bare),
+        *_iter_missing_children(base, after.snapshot, shared, bare),
     )
     return replace(result, snapshot=base.overlay(missing), steps=(*result.steps, *shared.values()))
+
+
+def _find_shared_steps(
+    preview: ObjectChanges, removed: Collection[Ref], settings: Settings
+) -> dict[Ref, ReconcileResult]:
+    """Return the results that apply to both states, because their owners read nothing changed."""
+    if preview.overlay.base_platform:
+        return {}
+    changes = _collect_changes(preview, removed, settings)
+    return {step.ref: step for step in preview.simulation.steps if not changes.affects(step)}
+
+
+def _collect_changes(
+    preview: ObjectChanges, removed: Collection[Ref], settings: Settings
+) -> engine.ChangeSet:
+    """Collect the objects that the change removes or edits, and the hosts that it moves."""
+    base, after = preview.overlay.base, preview.simulation
+    edited = [item.ref for item in preview.sections if item.own]
+    if settings.replaces_serving:  # Serving changes objects that are sources themselves
+        edited += (change.ref for change in preview.iter_changes())
+    changes = engine.ChangeSet((*removed, *edited))
+    # Host claims decide routes, which are taken from the base unless only a proxy has them.
+    changes.sources &= any(step.output.routes for step in after.steps)
+    if changes.sources and all(ref.group_kind in pipeline.SOURCES for ref in preview.changed):
+        changes.hosts = engine.list_moved_hosts(changes.refs, base, after.snapshot, settings)
+    return changes
+
+
+def _iter_missing_children(
+    base: Snapshot, generated: Snapshot, owners: Collection[Ref], bare: Collection[Ref]
+) -> Iterator[Raw]:
+    """Yield the generated workloads of `owners` that the base lacks.
+
+    An owner in `bare` was exported without any of its objects. That does not show that it has no
+    routes, so it gets those too.
+    """
+    if not owners:
+        return
+    for obj in generated:
+        is_needed = workload_updates.is_workload(obj) or (bare and controller_ref(obj) in bare)
+        if is_needed and controller_ref(obj) in owners and base.get(ref_of(obj)) is None:
+            yield obj
 
 
 def _iter_missing_configuration(preview: ObjectChanges) -> Iterator[Raw]:

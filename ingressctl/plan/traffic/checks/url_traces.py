@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Callable, Collection, Iterable, Iterator
 from datetime import UTC, datetime
 from functools import cache, partial
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, NamedTuple
 
 from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.kserve import inferencegraphs, inferenceservices
@@ -69,6 +69,28 @@ _PATH_CHECKS = (
 """The checks that need the route tables and policies which `explain` evaluates."""
 
 
+class _Scope(NamedTuple):
+    """The objects about which findings are reported. Without `only`, that is all of them."""
+
+    only: Collection[Ref] | None
+    context: CheckContext
+
+    def has(self, ref: Ref) -> bool:
+        """Return whether an object is in `only` or was reconciled.
+
+        A policy or a gateway in `only` can break the URLs of any reconciled object.
+        """
+        return self.only is None or ref in self.only or ref in self.context.steps
+
+    def has_any(self, refs: Iterable[Ref]) -> bool:
+        """Return whether one of the objects is in scope."""
+        return self.only is None or any(map(self.has, refs))
+
+    def names_any(self, refs: Iterable[Ref]) -> bool:
+        """Return whether one of the objects is in `only` itself."""
+        return self.only is None or any(ref in self.only for ref in refs)
+
+
 def find_failures(
     simulation: Simulation,
     settings: Settings,
@@ -80,52 +102,52 @@ def find_failures(
     A `known` warning that explains a failed request is returned again, with that request's URL.
     """
     context = runner.build_context(simulation, base=simulation.start, settings=settings)
-
-    def is_in_scope(ref: Ref) -> bool:
-        # A policy or a gateway among `only` can break the URLs of any reconciled object.
-        return only is None or ref in only or ref in context.steps
-
-    def is_any_in_scope(refs: Iterable[Ref]) -> bool:
-        return only is None or any(is_in_scope(ref) for ref in refs)
+    scope = _Scope(only, context)
 
     # Select the URLs, and run the checks that need no trace.
-    is_affected = _build_url_filter(only, context)
     urls = (
-        *filter(is_affected, traced_urls.list_published(context, is_in_scope)),
-        *traced_urls.list_written(context, is_in_scope),
+        *filter(_build_url_filter(only, context), traced_urls.list_published(context, scope.has)),
+        *traced_urls.list_written(context, scope.has),
     )
-    found = [
-        finding
-        for check in _PATH_CHECKS
-        for finding in check(context)
-        if is_any_in_scope(context.get_owner(ref) for ref in finding.refs)
-    ]
+    found = list(_check_paths(context, scope))
     reader, now = context.reader, simulation.now or datetime.now(UTC)
-    graphs = [ref for ref, _ in context.list_objects(inferencegraphs.KIND) if is_in_scope(ref)]
+    graphs = [ref for ref, _ in context.list_objects(inferencegraphs.KIND) if scope.has(ref)]
     subjects = {*(only or ()), *graphs, *(url.subject for url in urls)}
     sources = _list_knative_sources(subjects, context)
     restricted = exposed_services.list_restricted(context, only)
-    if not (urls or sources or graphs or restricted):
+    if not any((urls, sources, graphs, restricted)):
         return found
 
     # Build the route tables only now, since they are the expensive part.
     proxy_tables = proxy_routes.build_tables(simulation, settings, reader.providers)
     tables = HostTables(reader, proxy_tables, sources if only is not None else None)
     tracer = Tracer(tables, now, has_credentials=True, evaluate=Table.match_briefly)
-    found += (finding for finding in tables.knative.iter_findings() if is_in_scope(finding.refs[0]))
+    found += (finding for finding in tables.knative.iter_findings() if scope.has(finding.refs[0]))
 
     # Trace the paths to restricted services, the steps of the graphs, and then the URLs.
     known = tuple(known)
-    for finding in exposed_services.check(restricted, tracer, proxy_tables, known):
-        if is_any_in_scope(finding.refs):
-            found.append(finding)
-    for graph in filter(None, map(context.snapshot.get, graphs)):
-        found += graph_steps.check(graph, tracer)
-        found += dict.fromkeys(step_policies.check_graph(graph, tracer))
+    exposures = exposed_services.check(restricted, tracer, proxy_tables, known)
+    found += (finding for finding in exposures if scope.has_any(finding.refs))
+    found += _check_graphs(graphs, tracer, context)
     for subject, finding in _check_urls(urls, tracer, context, (*known, *found)):
-        if only is None or any(ref in only for ref in (subject, *finding.refs)):
+        if scope.names_any((subject, *finding.refs)):
             found.append(finding)
     return found
+
+
+def _check_paths(context: CheckContext, scope: _Scope) -> Iterator[Finding]:
+    """Yield the findings of `_PATH_CHECKS` about objects whose owners are in scope."""
+    for check in _PATH_CHECKS:
+        for finding in check(context):
+            if scope.has_any(map(context.get_owner, finding.refs)):
+                yield finding
+
+
+def _check_graphs(graphs: list[Ref], tracer: Tracer, context: CheckContext) -> Iterator[Finding]:
+    """Trace the steps of each graph, and check the policies that apply to them."""
+    for graph in filter(None, map(context.snapshot.get, graphs)):
+        yield from graph_steps.check(graph, tracer)
+        yield from dict.fromkeys(step_policies.check_graph(graph, tracer))
 
 
 def _list_knative_sources(subjects: Collection[Ref], context: CheckContext) -> list[Raw]:

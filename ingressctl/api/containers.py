@@ -56,7 +56,7 @@ def read_predictor_host(container: Raw) -> str:
 
 
 def _iter_words(written: Sequence[str], flag: re.Pattern[str]) -> Iterator[str]:
-    """Yield the program's words. A script gets the words after it only where it says ``$@``."""
+    """Yield the program's arguments. A script gets those after it only where it has ``$@``."""
     for index, word in enumerate(written):
         if word.startswith("-") or not flag.search(word):
             yield word

@@ -29,7 +29,10 @@ class FieldError:
     difference: str = ""
 
     def __post_init__(self) -> None:
-        """A quoted value must not make a response or a status too large to be stored."""
+        """Shorten a long message and remedy.
+
+        A quoted value must not make a response or a status too large to be stored.
+        """
         if len(self.message) + len(self.remedy) > limits.MAX_MESSAGE_LENGTH:
             object.__setattr__(self, "message", limits.shorten(self.message))
             object.__setattr__(self, "remedy", limits.shorten(self.remedy))

@@ -205,7 +205,10 @@ def _merge_header_filters(filters: tuple[Filter, ...]) -> tuple[Filter, ...]:
 
 
 def _merge_changes(changes: list[SetHeaders]) -> SetHeaders:
-    """Leave one action for each header, because gateways apply the actions in different orders."""
+    """Merge header changes into one action for each header.
+
+    Gateways would apply several actions in different orders.
+    """
     overwritten: dict[str, tuple[str, str]] = {}
     appended: dict[str, tuple[str, str]] = {}
     removed: dict[str, str] = {}
@@ -237,7 +240,7 @@ class Service(Value, frozen=True, tag=True):
 
     @property
     def ref(self) -> Ref:
-        """A reference to the Service object."""
+        """The reference to the Service object."""
         return Ref(*SERVICE, self.namespace, self.name)
 
 

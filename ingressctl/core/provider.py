@@ -98,7 +98,7 @@ class Readiness(Value, frozen=True):
 
     @classmethod
     def accepted(cls) -> Readiness:
-        """The gateway serves the route."""
+        """Return the readiness of a route that the gateway serves."""
         return cls(ready=True)
 
     @classmethod
@@ -110,7 +110,7 @@ class Readiness(Value, frozen=True):
         *,
         wait: GatewayWait | None = None,
     ) -> Readiness:
-        """The gateway does not serve the route."""
+        """Return the readiness of a route that the gateway does not serve."""
         return cls(False, reason, message, requeue_after, wait)
 
     @classmethod
@@ -122,7 +122,7 @@ class Readiness(Value, frozen=True):
         *,
         wait: GatewayWait | None = None,
     ) -> Readiness:
-        """The gateway has not said whether it serves the route as it is now."""
+        """Return the readiness of a route whose current version the gateway has not reported on."""
         return cls(None, reason, message, requeue_after, wait)
 
 

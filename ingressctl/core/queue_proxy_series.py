@@ -49,7 +49,10 @@ def locate(revision: Service, reader: Reader) -> QueueProxyMetrics | None:
 
 
 def _select_opentelemetry(revision: Service) -> Series:
-    """These series do not name the revision, so they are selected by Prometheus's target labels."""
+    """Return the selectors for a revision's OpenTelemetry request metrics.
+
+    These series do not name the revision, so they are selected by Prometheus's target labels.
+    """
     deployment = names.build_deployment_name(revision.name)
     pods = json.dumps(escape(f"{deployment}-"[:_POD_PREFIX_LIMIT]) + ".*")
     labels = f'namespace={json.dumps(revision.namespace)},pod=~{pods},container="queue-proxy"'

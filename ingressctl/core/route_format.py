@@ -97,7 +97,10 @@ class RouteFormat:
         return tuple(str(host) for host in found if host)
 
     def search_hosts(self, obj: Raw) -> tuple[str, ...]:
-        """Like `list_hosts`, but also search other fields, such as a Traefik match expression."""
+        """Return the result of `list_hosts`, or else the host names anywhere in the spec.
+
+        A Traefik route, for example, has them in a match expression.
+        """
         return self.list_hosts(obj) or tuple(HOSTNAME.findall(_dump(obj.get("spec"))))
 
     def list_public_hosts(self, obj: Raw, cluster_domain: str) -> set[str]:

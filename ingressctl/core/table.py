@@ -357,7 +357,7 @@ class Table:
         return self._match(request, lambda host, _: host.rules)
 
     def match_briefly(self, request: Request) -> Hop | NoRoute:
-        """Like `match`, but the losers include only the rules that `narrow` keeps."""
+        """Match a request, but list as losers only the rules that `narrow` keeps."""
         return self._match(request, self.narrow)
 
     def _match(

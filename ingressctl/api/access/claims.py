@@ -29,7 +29,10 @@ def has_value(claims: Mapping[str, Any], name: str, values: Collection[str]) -> 
 
 
 def _find_claim(claims: Mapping[str, Any], name: str) -> object:
-    """A dot selects a nested claim, or is part of a name such as https://example.com/client."""
+    """Return the value of a claim, or None.
+
+    A dot either selects a nested claim, or is part of a name such as https://example.com/client.
+    """
     for dot in re.finditer(r"\.", name):
         nested = claims.get(name[: dot.start()])
         if (

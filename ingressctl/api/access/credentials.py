@@ -84,7 +84,7 @@ def has_hmac_key(jwks: str) -> bool:
 
 
 def _read_entries(secret: Raw) -> dict[str, bytes]:
-    """Manifests may have `stringData`, which the API server merges into `data`."""
+    """Decode a Secret's `data`, and merge `stringData` into it as the API server does."""
     try:
         encoded = secret.get("data") or secret.get(CACHED_DATA) or {}
         plain = secret.get("stringData") or {}

@@ -67,7 +67,7 @@ def verify(
 
 
 def _trim(audience: str) -> str:
-    """Envoy ignores an audience's scheme and trailing slash."""
+    """Remove an audience's scheme and trailing slash, which Envoy ignores."""
     return audience.removeprefix("http://").removeprefix("https://").removesuffix("/")
 
 

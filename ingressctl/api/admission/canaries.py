@@ -45,7 +45,10 @@ def _validate_mode(service: InferenceService) -> Iterator[FieldError]:
 
 
 def _suggest_mode(service: InferenceService) -> str:
-    """A deployed service cannot change its mode, so only one of the two fixes works for it."""
+    """Return the remedy for `spec.canary` outside Standard mode.
+
+    A deployed service cannot change its mode, so only one of the two fixes works for it.
+    """
     recorded = (service.status.deploymentMode if service.status else None) or ""
     annotate = f"set the annotation {MODE_ANNOTATION} to Standard"
     if not recorded:

@@ -153,7 +153,11 @@ def _find_right_field(field: str, key: str) -> str:
 
 
 def _check_misplaced(obj: Raw, field: str, key: str) -> Mistake | None:
-    """A key that is in both fields has its effect, and the copy may serve another purpose."""
+    """Report a label that must be an annotation, or the reverse.
+
+    A key that is in both fields is not reported: it takes effect, and the copy may serve another
+    purpose.
+    """
     right = _find_right_field(field, key)
     if any((other, name) == (right, key) for other, _, name in _iter_keys(obj)):
         return None

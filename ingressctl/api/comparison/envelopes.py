@@ -57,7 +57,7 @@ def wrap_with_url(content: bytes, url: str, name: str) -> bytes:
 
 
 def _get_field(record: Mapping[str, Any], name: str) -> str:
-    """KServe 0.16 writes the names of Go's fields, which start with a capital."""
+    """Read a field under its name or its capitalized Go name, which KServe 0.16 writes."""
     return get_text(record, name) or get_text(record, name[0].upper() + name[1:])
 
 

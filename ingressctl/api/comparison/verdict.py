@@ -91,7 +91,10 @@ def decide(tally: Tally, criteria: Criteria) -> Verdict:
 
 
 def _check_sides(stable: SideTotals, canary: SideTotals) -> Verdict | None:
-    """Requests that did not reach a model say nothing about it."""
+    """Return an inconclusive verdict if a version is unreachable, or the stable one only fails.
+
+    Requests that did not reach a model are no evidence about it.
+    """
     if not _is_reached(stable):
         who = "the stable version could not" if _is_reached(canary) else "neither version could"
         reason = f"{who} be reached: {_describe_failures(stable)}"

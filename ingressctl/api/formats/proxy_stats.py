@@ -164,7 +164,10 @@ def _classify(code: str | None) -> str:
 
 
 def _classify_istio(labels: Mapping[str, str]) -> str:
-    """A gRPC call fails with the code 200 and a status of its own."""
+    """Return the outcome of the requests in an Istio series.
+
+    A failed gRPC call has the HTTP code 200, so its gRPC status is read too.
+    """
     code, status = labels.get("response_code", ""), labels.get("grpc_response_status", "")
     has_left = any(flag in labels.get("response_flags", "") for flag in CLIENT_LEFT)
     if not code.startswith("2") or has_left or status == "0":

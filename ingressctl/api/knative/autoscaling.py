@@ -217,7 +217,10 @@ def _check_activation_scale(text: str, low: int, high: int) -> str:
 def _check_initial_scale(
     annotations: Annotations, config: AutoscalerConfig
 ) -> Iterator[tuple[str, str]]:
-    """Knative appends the explanation to the key instead of the message."""
+    """Yield the errors in the `initial-scale` annotation.
+
+    Knative appends the explanation to the key instead of the message, and so does this check.
+    """
     key, text = annotations.get_key("initial-scale"), annotations.get("initial-scale")
     if text is None:
         return

@@ -297,7 +297,10 @@ def _parse_spec(obj: Raw) -> Spec:
 
 
 def _convert(spec: Any) -> Spec:
-    """Normalizing costs more than converting, and few specs need it."""
+    """Convert a spec to its typed form, and normalize it only if that fails.
+
+    Normalizing costs more than converting, and few specs need it.
+    """
     try:
         return msgspec.convert(spec, Spec)
     except msgspec.ValidationError:

@@ -51,7 +51,10 @@ def load_requests(config_map: Raw, allows_streams: bool) -> tuple[list[Request],
 
 
 def select_component(loaded: list[Request], component: str) -> list[Request]:
-    """If a component's logger recorded requests, skip those of the others, as the command does."""
+    """Drop the requests that other components logged, if this component logged any.
+
+    `canary compare` selects them in the same way.
+    """
     if all(request.component != component for request in loaded):
         return loaded
     return [request for request in loaded if request.component in (component, "")]
@@ -96,5 +99,8 @@ def summarize(
 
 
 def _shorten(path: str) -> str:
-    """A model chooses the keys in a path, so they may be long, or invalid in a status."""
+    """Escape and truncate a JSON path.
+
+    A model chooses the keys in a path, so they may be long, or invalid in a status.
+    """
     return path[:MAX_PATH_LENGTH].encode("unicode_escape").decode()[:MAX_PATH_LENGTH]

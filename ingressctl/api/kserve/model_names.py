@@ -25,7 +25,10 @@ def _list_models(spec: Raw) -> list[str]:
 
 
 def list_containers(spec: Raw) -> list[Raw]:
-    """A component has its container under `model` or under the name of a framework."""
+    """Return the parts of a component's spec that may describe its main container.
+
+    It is under `model`, under the name of a framework, or first in `containers`.
+    """
     frameworks = [value for value in spec.values() if isinstance(value, dict)]
     return [*frameworks, *map(get_mapping, get_list(spec, "containers")[:1])]
 

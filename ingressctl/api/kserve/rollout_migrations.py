@@ -32,20 +32,26 @@ def migrate_progress(text: str) -> bytes:
 
 
 def _join_model(progress: _Json) -> None:
-    """0.8.0 to 0.12.0 stored the identity of a model in up to three fields."""
+    """Join the model's identity into one field. 0.8.0 to 0.12.0 stored it in up to three."""
     parts = [progress.pop(key, "") for key in ("modelSuffix", "modelDigest")]
     if any(parts):
         progress["model"] = get_text(progress, "model") + "".join(map(str, parts))
 
 
 def _drop_transformer_clock(progress: _Json) -> None:
-    """0.7.0 stored the start of the wait for a transformer, which must not time out."""
+    """Remove the start time that 0.7.0 stored for the wait for a transformer.
+
+    That wait must not time out.
+    """
     if get_text(progress, "message").endswith("(IC7213)"):
         progress.pop("waitingSince", None)
 
 
 def _add_wait(progress: _Json) -> None:
-    """Beside KServe, 0.8.0 stored the reason for a wait only as a sentence."""
+    """Derive the `wait` field from the message.
+
+    Beside KServe, 0.8.0 stored the reason for a wait only as a sentence.
+    """
     message, observed = get_text(progress, "message"), progress.get("kserve")
     if observed is None or get_text(observed, "edit") or not message.startswith("waiting for "):
         return
@@ -54,14 +60,20 @@ def _add_wait(progress: _Json) -> None:
 
 
 def _drop_outage(progress: _Json) -> None:
-    """Earlier releases ended the message with the outage that `Progress.summary` now adds."""
+    """Remove the outage that earlier releases appended to the message.
+
+    `Progress.summary` now adds it.
+    """
     message, outage, _ = get_text(progress, "message").partition(STABLE_DOWN)
     if outage and progress.get("isStableDown"):
         progress["message"] = message.removesuffix("; ")
 
 
 def _drop_endless_handover(progress: _Json) -> None:
-    """0.11.0 stored no end for the cap of a pod that changes hands, so that handover restarts."""
+    """Remove a pod handover that 0.11.0 stored without an end time, so that it restarts.
+
+    The replica cap of that handover would otherwise have no end.
+    """
     handover = get_mapping(progress, "size", "handover")
     if handover.get("pods") and not (handover.get("freedAt") or handover.get("cappedUntil")):
         del progress["size"]["handover"]

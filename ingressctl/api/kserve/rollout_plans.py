@@ -124,7 +124,7 @@ class Plan(_Section, frozen=True):
 
     @property
     def component(self) -> str:
-        """In Knative mode, the component whose revisions the plan rolls out."""
+        """The component whose revisions the plan rolls out in Knative mode."""
         return self.canary or "predictor"
 
     @property
@@ -133,7 +133,10 @@ class Plan(_Section, frozen=True):
         return self.failure_limit or DEFAULT_FAILURE_LIMIT
 
     def count_fatal_crashes(self, *, has_started: bool) -> int:
-        """Return the crashes that do so. One that precedes the first ready pod fails no request."""
+        """Return how many crashes roll the canary back.
+
+        More are allowed before the first pod is ready, because those fail no request.
+        """
         return self.failure_limit or (1 if has_started else DEFAULT_FAILURE_LIMIT)
 
     @property

@@ -21,7 +21,7 @@ class Scale(NamedTuple):
     """Otherwise, the owner's maximum, unless the version has that one anyway. 0 is no limit."""
 
     def apply_maximum(self, component: Raw) -> Raw:
-        """Return the spec of a Standard-mode component with that maximum."""
+        """Return a Standard-mode component's spec with this scale's `maxReplicas`."""
         maximum = self.pods if self.is_capped else self.maximum
         return component if maximum is None else {**component, "maxReplicas": maximum}
 
@@ -118,7 +118,7 @@ class Size(msgspec.Struct, frozen=True, omit_defaults=True, rename="camel"):
 
     @property
     def is_stable_restarting(self) -> bool:
-        """Whether it is getting that pod back."""
+        """Whether the stable version is getting its only pod back from the canary."""
         return self.handover is not None and not self.handover.pods and self.handover.is_canary
 
     def describe_outage(self) -> str:

@@ -68,7 +68,7 @@ class Shortage(NamedTuple):
 
     @property
     def lacks_room(self) -> bool:
-        """Whether it may end if another pod of the service goes."""
+        """Whether the shortage may end when another pod of the service is deleted."""
         return self.lack is not Lack.ADMISSION
 
     def __str__(self) -> str:

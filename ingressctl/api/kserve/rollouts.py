@@ -253,12 +253,12 @@ class Progress(msgspec.Struct, frozen=True, omit_defaults=True, rename="camel"):
 
     @property
     def outage(self) -> str:
-        """What has become of a stable model that is down, and the way out."""
+        """The message for a stable model that is down or lost, with the remedy."""
         return f"{STABLE_LOST if self.is_stable_lost else STABLE_DOWN}; {self.remedy}"
 
     @property
     def remedy(self) -> str:
-        """How to end that outage. A rejected model is never the way out."""
+        """The advice for ending the stable model's outage. It never suggests a rejected model."""
         if self.phase == "RolledBack":
             # Reverting only the runtime retries a model whose rollout it has interrupted.
             also = " and any unaccepted edit of the model" if self.changed_runtime else ""
@@ -314,7 +314,7 @@ class Progress(msgspec.Struct, frozen=True, omit_defaults=True, rename="camel"):
 
     @property
     def has_exchanged(self) -> bool:
-        """Whether the canary runs in room that the stable version has given up."""
+        """Whether the canary runs on capacity that the stable version has freed."""
         return bool(self.size and self.size.exchange_at and self.size.missing)
 
     def describe_overload(self) -> str:
@@ -564,7 +564,10 @@ def parse_progress(annotations: Mapping[str, object]) -> Progress | None:
 
 @lru_cache(maxsize=64)
 def _decode_progress(text: str) -> Progress | None:
-    """One reconcile reads the same text many times."""
+    """Migrate and decode a stored progress, or return None if it is invalid.
+
+    The result is cached, because one reconcile reads the same text many times.
+    """
     try:
         return msgspec.json.decode(rollout_migrations.migrate_progress(text), type=Progress)
     except (ValueError, RecursionError):

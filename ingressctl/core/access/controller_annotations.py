@@ -87,7 +87,7 @@ def may_apply_to(key: str, kinds: Container[Kind]) -> bool:
 
 
 def is_read_by(key: str, controller: str) -> bool | None:
-    """Return whether a controller reads a key, or None if their names do not tell.
+    """Return whether a controller reads a key, or None if their names do not show it.
 
     `controller` is that of the IngressClass, or else the class name.
     """
@@ -149,7 +149,10 @@ def has_https_redirect(annotations: Mapping[str, object]) -> bool:
 
 
 def _is_evidently_read(key: str, controller: str) -> bool:
-    """Of the known products, only the two HAProxy controllers read the generic prefix."""
+    """Return whether an Ingress controller can be assumed to read an annotation.
+
+    Of the known products, only the two HAProxy controllers read the generic prefix.
+    """
     if key.partition("/")[0] in _BY_PREFIX:
         return is_read_by(key, controller) is not False
     return "haproxy" in controller or not re.search(_KNOWN_CONTROLLERS, controller)
@@ -169,7 +172,10 @@ def _classify(key: str, annotations: Mapping[str, object]) -> Effect:
 
 
 def _is_certificate_optional(prefix: str, annotations: Mapping[str, object]) -> bool:
-    """ingress-nginx takes any other value for `on`, and always enforces a required name."""
+    """Return whether the annotations let a client connect without a certificate.
+
+    ingress-nginx treats an unknown value as `on`, and always enforces a required common name.
+    """
     mode = annotations.get(f"{prefix}/auth-tls-verify-client")
     is_lenient = mode in ("off", "optional", "optional_no_ca")
     return is_lenient and not annotations.get(f"{prefix}/auth-tls-match-cn")

@@ -165,6 +165,9 @@ def _merge(trees: Iterable[Tree]) -> Tree:
 
 
 def _subtract(tree: Tree, part: Tree) -> Tree:
-    """An emptied parent is dropped, because `{}` would mean that the parent itself is owned."""
+    """Remove the fields of `part` from a field tree.
+
+    An emptied parent is dropped, because `{}` would mean that the parent itself is owned.
+    """
     rest = {key: _subtract(tree[key], part[key]) for key in part.keys() & tree.keys()}
     return {key: rest.get(key, inner) for key, inner in tree.items() if rest.get(key, True)}

@@ -116,7 +116,10 @@ def _rank_claims(host: str, reader: Reader) -> tuple[Claim, ...]:
 
 
 def _can_compete(holder: Ref, service: Ref, reader: Reader) -> bool:
-    """One of Knative's objects in the service's own namespace may be the one that serves it."""
+    """Return whether the holder of a host can conflict with a service.
+
+    One of Knative's objects in the service's own namespace may be the one that serves it.
+    """
     if holder.group_kind == KNATIVE_SERVICE:
         return holder.namespace != service.namespace
     if holder.group_kind != KNATIVE_INGRESS:

@@ -121,7 +121,10 @@ def _is_model_host(host: str, reader: Reader) -> bool:
 
 
 def _is_restricted(host: Host) -> bool:
-    """The hosts of path-based routes are shared, and only the administrator chooses them."""
+    """Return whether tenant policies apply to a host.
+
+    The hosts of path-based routes are shared, and only the administrator chooses them.
+    """
     return host.reach == "public" and host.origin != "shared"
 
 

@@ -45,7 +45,10 @@ def read_exposure(gateway: Raw, reader: Reader) -> Exposure | None:
 
 
 def _build_exposure(service: Raw, owner: str, *, is_merged: bool) -> Exposure:
-    """Envoy Gateway names the Service after its owner, which is the Gateway or a merged class."""
+    """Describe the Service that Envoy Gateway creates for its proxies.
+
+    It is named after its owner, which is the Gateway or a merged GatewayClass.
+    """
     readable = owner.replace("/", "-")[:_MAX_READABLE_NAME].removesuffix("-")
     digest = hashlib.sha256(owner.encode(errors="replace")).hexdigest()[:8]
     name = str(service.get("name") or f"envoy-{readable}-{digest}")

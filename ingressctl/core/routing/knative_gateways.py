@@ -70,7 +70,10 @@ def find_for_class(ingress_class: str, reader: Reader) -> KnativeGateways:
 def _parse_istio_config(
     data: network_config.Pairs, namespace: str, cluster_domain: str
 ) -> KnativeGateways:
-    """An invalid ConfigMap is read as far as possible, since Knative may still be serving."""
+    """Parse the gateways of config-istio, and fall back to the defaults.
+
+    An invalid ConfigMap is read as far as possible, since Knative may still be serving.
+    """
     config = istio_config.parse(dict(data), namespace, cluster_domain)
     default = istio_config.parse({}, namespace, cluster_domain)
     return KnativeGateways(

@@ -67,7 +67,11 @@ def is_local(labels: Mapping[str, str], *, reader: Reader) -> bool:
 
 
 def is_known_to_be_public(labels: Mapping[str, str], *, reader: Reader) -> bool:
-    """Like `not is_local`, but a controller does not assume a domain. Raises ConfigError."""
+    """Return whether Knative's domain for these labels is known to be public.
+
+    Unlike `is_local`, a controller assumes no domain if config-domain is missing. Raises
+    ConfigError.
+    """
     is_controller = reader.snapshot.probes is not None
     if is_controller and _get_configmap("config-domain", reader) is None:
         return False
@@ -137,7 +141,7 @@ def render_unvalidated_host(
 
 
 def render_object_host(obj: Raw, reader: Reader, tag: str = "", *, validate: bool = True) -> str:
-    """Like `render_host`, with the metadata of a Knative Service or Route."""
+    """Render the host of a Knative Service or Route from its metadata."""
     ref, labels, annotations = ref_of(obj), labels_of(obj), annotations_of(obj)
     render = render_host if validate else render_unvalidated_host
     return render(
@@ -169,7 +173,10 @@ def read_config_pairs(name: str, reader: Reader) -> network_config.Pairs:
 
 
 def _is_serving_cluster(reader: Reader) -> bool:
-    """Deleting config-domain must not publish every Route, and previews must predict that."""
+    """Return whether ingressctl is the cluster's Knative Serving, or previews such a cluster.
+
+    Deleting config-domain must not publish every Route, and previews must predict that.
+    """
     is_controller = reader.settings.replaces_serving and reader.snapshot.is_live
     return is_controller or reader.settings.has_serving_config
 

@@ -93,7 +93,11 @@ def has_private_component(obj: Raw, component: str, reader: Reader) -> bool:
 
 
 def _selects_local_domain(obj: Raw, component: str, labels: Raw, reader: Reader) -> bool:
-    """Knative's default domain is local too, but a missing ConfigMap is no wish for privacy."""
+    """Return whether a selector in config-domain makes the component private.
+
+    Knative's default domain is local too, but does not count: a missing ConfigMap is no request for
+    privacy.
+    """
     if not reader.is_enabled(Switch.CLOSE_UNPROTECTED_HOSTS):
         return False
     with suppress(ConfigError):  # Knative keeps its routes then

@@ -127,7 +127,10 @@ def _list_parts(obj: Raw) -> dict[str, object]:
 
 
 def _may_have_sign(holders: Iterable[object]) -> bool:
-    """Most objects have no such key, and this runs several times in each reconcile."""
+    """Check cheaply whether any label or annotation key could be a privacy setting.
+
+    Most objects have no such key, and this runs several times in each reconcile.
+    """
     for holder in holders:
         if holder and isinstance(holder, MAPPINGS):
             for entries in (holder.get("labels"), holder.get("annotations")):
@@ -151,7 +154,10 @@ def _select_sign(mistakes: Iterable[Finding]) -> Finding | None:
 
 
 def _find_ignored_openshift_auth(obj: Raw, reader: Reader) -> Finding | None:
-    """Only OpenShift AI's fork of KServe acts on the annotation, by adding a proxy to its pods."""
+    """Report OpenShift AI's authentication annotation where nothing enforces it.
+
+    Only OpenShift AI's fork of KServe acts on the annotation, by adding a proxy to its pods.
+    """
     settings = reader.settings
     if not inferenceservices.is_openshift_auth_requested(obj):
         return None
@@ -162,9 +168,10 @@ def _find_ignored_openshift_auth(obj: Raw, reader: Reader) -> Finding | None:
 
 
 def _find_ignored_ingress_auth(obj: Raw, reader: Reader) -> Finding | None:
-    """Knative's hosts have no Ingress. In Standard mode, the answer depends on the gateway.
+    """Report protective Ingress annotations in Knative mode, whose hosts have no Ingress.
 
-    A request for a private address closes no host that already serves.
+    In Standard mode, their effect depends on the gateway. An annotation that only requests a
+    private address closes no host that already serves.
     """
     annotations = get_mapping(obj, "metadata", "annotations")
     protective = controller_annotations.list_protective(annotations)

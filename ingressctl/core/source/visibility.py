@@ -50,7 +50,10 @@ class Visibility(Record, kw_only=True):
         return self.public_hosts is not None or bool(parts)
 
     def may_lead_to_private_tag(self, rewritten_host: str) -> bool:
-        """Components share the names of tags, so the header alone does not identify one."""
+        """Return whether a rewritten Host may belong to a component with a private tag.
+
+        Components share the names of tags, so the header alone does not identify one.
+        """
         name, _, domain = rewritten_host.partition(".")
         namespace, _, suffix = domain.partition(".")
         return not (suffix.startswith("svc.") and f"{name}.{namespace}" in self.public_tag_targets)

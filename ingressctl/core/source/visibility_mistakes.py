@@ -103,7 +103,10 @@ def _selects_domain(subject: LabeledObject, key: str, value: str, reader: Reader
 
 
 def _read_strings(obj: Raw, path: str) -> Mapping[str, str]:
-    """The object may be malformed, which is reported separately."""
+    """Return the string entries of the mapping at a path.
+
+    The object may be malformed, which is reported separately.
+    """
     found = field_paths.get_value(obj, path)
     items = found.items() if found and isinstance(found, MAPPINGS) else ()
     return {key: text for key, text in items if isinstance(key, str) and isinstance(text, str)}
@@ -125,7 +128,10 @@ def _report_ignored(subject: LabeledObject, field: str, key: str, value: str) ->
 
 
 def _is_visibility_setting(key: str, value: str) -> bool:
-    """Other tools have a label `visibility` too, so its prefix or its value must be KServe's."""
+    """Return whether an entry looks like KServe's or Knative's visibility setting.
+
+    Other tools have a label `visibility` too, so its prefix or its value must be KServe's.
+    """
     is_upstream_key = has_visibility_name(key) and _has_upstream_domain(key.lower())
     return is_upstream_key or _is_similar(value, CLUSTER_LOCAL)
 

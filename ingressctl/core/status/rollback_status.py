@@ -29,13 +29,16 @@ def describe(status: Mapping[str, Any]) -> str:
 
 
 def is_comparing(status: Mapping[str, Any]) -> bool:
-    """Deployers wait for this verdict, but not for the steps, which can outlast their timeout."""
+    """Return whether a rollout is waiting for the verdict of its comparison.
+
+    Deployers wait for this verdict, but not for the steps, which can outlast their timeout.
+    """
     progress = rollouts.read_progress({"status": status})
     return progress is not None and progress.phase == "Progressing" and progress.needs_comparison
 
 
 def build_annotations(status: Mapping[str, Any]) -> dict[str, str]:
-    """Return the status annotations that tell deployers of a rollout beside KServe."""
+    """Return the status annotations that report a rollout beside KServe to Flux and Argo CD."""
     if message := describe(status):
         return {ANNOTATION: message}
     return {COMPARING_ANNOTATION: COMPARING} if is_comparing(status) else {}

@@ -76,12 +76,12 @@ _TYPES = {
 
 
 def is_kserve_kind(obj: Raw) -> bool:
-    """Whether KServe also writes the status of this kind of object."""
+    """Return whether KServe also writes the status of this kind of object."""
     return obj.get("kind") in _TYPES
 
 
 def is_published(obj: Raw) -> bool:
-    """Whether the object carries route status annotations."""
+    """Return whether the object carries route status annotations."""
     return STATUS_ANNOTATION in get_mapping(obj, "status", "annotations") and is_kserve_kind(obj)
 
 
@@ -145,7 +145,7 @@ def _copy_records(stored: Status, desired: Status) -> Status:
 
 
 def is_progress(obj: Raw, desired: Status) -> bool:
-    """Return whether writing `desired` would only tell why the routes are still not ready."""
+    """Return whether writing `desired` would only update why the routes are still not ready."""
     old = get_mapping(obj, "status", "annotations")
     new = get_mapping(encode(obj, desired), "annotations")
     if "True" in (old.get(READY_ANNOTATION), new.get(READY_ANNOTATION)):

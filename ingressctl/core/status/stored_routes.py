@@ -83,7 +83,7 @@ def is_exposed(obj: Raw, reader: Reader) -> bool:
 
 
 def is_published(obj: Raw, reader: Reader) -> bool:
-    """Like `is_exposed`, but also for the hosts of the object's Knative Services."""
+    """Return whether the object, or one of its Knative Services, has a public route."""
     for service in reader.owned(owner_of(obj), but=OtherKinds({KNATIVE_SERVICE})):
         is_labeled = labels_of(service).get(keys.VISIBILITY) == CLUSTER_LOCAL
         if "workloads" in reader.settings.write and not is_labeled:

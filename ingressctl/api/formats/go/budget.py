@@ -26,7 +26,7 @@ class Budget:
         """The templates whose parsing is paid for, by source."""
 
     def spend(self, steps: int) -> None:
-        """Pay for work before it is done. Raises BudgetExceededError."""
+        """Subtract steps from the budget before the work is done. Raises BudgetExceededError."""
         self.remaining -= steps
         if self.remaining < 0:
             raise BudgetExceededError

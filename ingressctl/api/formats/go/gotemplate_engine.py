@@ -83,7 +83,10 @@ def _measure(value: object) -> int:
 
 
 def _estimate_printf(values: tuple[object, ...]) -> int:
-    """Any verb can print the largest argument, and a width allocates before anything is written."""
+    """Return an upper bound for the cost of a `printf` call.
+
+    Any verb can print the largest argument, and a width allocates before anything is written.
+    """
     text = str(values[0]) if values else ""
     verbs = _VERB.findall(text)
     widths = _NUMBER.findall(" ".join(verbs))

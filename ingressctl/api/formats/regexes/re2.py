@@ -78,7 +78,10 @@ def full_match(pattern: str, text: str) -> bool:
 
 @lru_cache(maxsize=1024)
 def _matches_rest(rest: Pattern, text: str) -> bool:
-    """Cached, because what follows a host or a path prefix is mostly the same text."""
+    """Return whether the rest of a pattern matches the text.
+
+    The result is cached, because what follows a host or a path prefix is mostly the same text.
+    """
     return rest.fullmatch(text) is not None
 
 
@@ -133,5 +136,8 @@ def _expand(replacement: str, match: Any) -> str:
 
 
 def _replace_surrogates(text: str) -> str:
-    """RE2 needs valid Unicode, which a command-line argument or a JSON string may not be."""
+    """Replace lone surrogates with question marks.
+
+    RE2 needs valid Unicode, which a command-line argument or a JSON string may not be.
+    """
     return text if text.isascii() else text.encode(errors="replace").decode()

@@ -57,7 +57,10 @@ def keeps_revision_name(root: Node, old: Node) -> bool:
 
 
 def _copy_for_editing(obj: Raw) -> dict[str, Any]:
-    """The status and managedFields are shared, since they get no defaults and have no limits."""
+    """Copy the spec and the metadata, so that defaults can be set in place.
+
+    The status and managedFields are shared, since they get no defaults and have no limits.
+    """
     copied = {key: _copy(item) if key == "spec" else item for key, item in obj.items()}
     if isinstance(metadata := obj.get("metadata"), dict):
         copied["metadata"] = {
@@ -147,7 +150,10 @@ def _default_resources(container: Node, defaults: Defaults) -> None:
 
 
 def _canonicalize_resources(container: Node) -> None:
-    """The CRD accepts only integers and strings, so `cpu: 0.5` must become 500m."""
+    """Rewrite a container's limits and requests as canonical quantities.
+
+    The CRD accepts only integers and strings, so `cpu: 0.5` must become 500m.
+    """
     for side in ("limits", "requests"):
         amounts = container.get_child("resources").get_child(side).data
         amounts.update({name: quantities.canonicalize(amount) for name, amount in amounts.items()})

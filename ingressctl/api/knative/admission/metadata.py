@@ -81,7 +81,10 @@ def validate_owner_label(meta: Node, owner_kind: str) -> Iterator[FieldError]:
 
 
 def _is_restored(meta: Node, owner_label: str) -> bool:
-    """A restore drops the owner references of a child, but keeps its name and its other labels."""
+    """Return whether a child object seems to have been restored from a backup.
+
+    A restore drops the owner references of a child, but keeps its name and its other labels.
+    """
     labels = meta.get_child("labels")
     if meta.list_children("ownerReferences"):
         return False

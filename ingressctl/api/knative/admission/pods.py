@@ -50,7 +50,10 @@ def validate(spec: Node, defaults: Defaults, features: Features) -> Iterator[Fie
 
 
 def _validate_service_account(spec: Node) -> Iterator[FieldError]:
-    """Knative's conformance suite matches this message, including its line break."""
+    """Yield an error if `serviceAccountName` is not a DNS subdomain.
+
+    Knative's conformance suite matches this message, including its line break.
+    """
     key = "serviceAccountName"
     account = spec.get_text(key)
     if account and dns.subdomain_fault(account):

@@ -63,7 +63,7 @@ def _check_header(name: str) -> str:
 
 
 def _deduplicate(items: tuple[str, ...]) -> tuple[str, ...]:
-    """Gateway API rejects repeated items, and "*" beside others."""
+    """Remove repeated items, and all others if one is "*". Gateway API rejects both."""
     return ("*",) if "*" in items else tuple(dict.fromkeys(items))
 
 

@@ -79,7 +79,10 @@ def select_held(obj: Raw, components: Sequence[Pinned]) -> frozenset[str]:
 
 
 def correct_status(obj: Raw, components: Sequence[Pinned], held: frozenset[str]) -> Raw:
-    """Return the service with its true stable revisions, and with the coming hold as its own."""
+    """Return the service with the actual stable revisions in its status.
+
+    Its progress also records that ingressctl, and not the user, sets the coming hold.
+    """
     for item in components:
         obj = apply_merge_patch(obj, rollout_pins.build_stable_patch(item.name, item.stable))
     progress = rollouts.read_progress(obj)
@@ -90,7 +93,7 @@ def correct_status(obj: Raw, components: Sequence[Pinned], held: frozenset[str])
 
 
 def set_holds(obj: Raw, components: Sequence[Pinned], held: frozenset[str]) -> Raw:
-    """Return the service with the held components at 0, and no other hold of ingressctl's."""
+    """Set `canaryTrafficPercent` to 0 for the held components, and remove ingressctl's others."""
     for item in components:
         if item.name in held or rollout_holds.has_own_percent(obj, item.name):
             stamp = rollout_holds.get_stamp(obj, item.name)
@@ -99,7 +102,7 @@ def set_holds(obj: Raw, components: Sequence[Pinned], held: frozenset[str]) -> R
 
 
 def is_blocked_by_quota(obj: Raw) -> bool:
-    """Return whether KServe cannot update a service, because Knative finds no room for a pod."""
+    """Return whether KServe cannot update a service, because the quota admits no further pod."""
     conditions = list_items(obj.get("status"), "conditions")
     return any(OVER_QUOTA in get_text(item, "message") for item in conditions)
 
@@ -114,7 +117,7 @@ def is_written(component: Pinned, *, is_held: bool) -> bool:
 
 
 def find_wait(component: Pinned, *, is_held: bool) -> str:
-    """Return what must happen before the pin can go, or ""."""
+    """Return what must happen before the pin can be removed, or ""."""
     stable, name = component.stable, ref_of(component.service).name
     if not is_written(component, is_held=is_held):
         return (

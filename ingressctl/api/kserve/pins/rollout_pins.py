@@ -34,7 +34,7 @@ def get_stable(obj: Raw, component: str) -> str:
 
 
 def build_stable_patch(component: str, stable: str) -> Raw:
-    """Return the patch that corrects that field.
+    """Return the patch that corrects the stable revision in KServe's status.
 
     It clears the previous revision, to which KServe would return at any share below 100.
     """
@@ -94,7 +94,7 @@ def abort(progress: Progress, reason: str) -> Progress:
 
 
 def hasten(progress: Progress) -> Progress:
-    """Return the progress in which the traffic that is leaving a canary goes at once."""
+    """Return the progress with gradual draining off, so that a canary loses its traffic at once."""
     size = progress.size and replace(progress.size, leaving="")
     return replace(progress, is_gradual=False, size=size)
 

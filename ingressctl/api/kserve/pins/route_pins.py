@@ -37,7 +37,7 @@ def sum_share(obj: Raw, revision: str, part: str = "status") -> int:
 
 
 def list_tags(obj: Raw, part: str = "spec") -> list[str]:
-    """Return the tags of those targets."""
+    """Return the tags in the spec or the status of a Route or a Knative Service."""
     return [target["tag"] for target in list_targets(obj, part) if target.get("tag")]
 
 
@@ -76,7 +76,10 @@ def keep(route: Raw, stored: Raw | None) -> Raw:
 
 
 def apply(service: Raw, route: Raw | None = None) -> Raw:
-    """Return a Knative Service with its pin's traffic. Without the Route, its status shows that."""
+    """Return a Knative Service with the traffic of its pinned Route.
+
+    If the Route is unknown, the Service's own status shows that traffic.
+    """
     if not (stable := get_stable(service)):
         return service
     served = list_targets(route or {}, "status") or list_targets(service, "status")

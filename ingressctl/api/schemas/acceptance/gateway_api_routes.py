@@ -84,7 +84,10 @@ def _check_service_port(backend: Raw) -> Iterator[Problem]:
 
 
 def _check_parents(parents: list[Raw]) -> Iterator[Problem]:
-    """Only the experimental channel lets the port distinguish two references to a parent."""
+    """Report a parent that `parentRefs` names more than once, in an ambiguous way.
+
+    Only the experimental channel lets the port distinguish two references to a parent.
+    """
     if len(parents) < 2:
         return
     by_parent = defaultdict(list)

@@ -61,7 +61,10 @@ def _check_ingress_path(path: Raw) -> Iterator[Problem]:
 
 
 def _allow_empty(schema: Schema) -> Schema:
-    """A built-in kind cannot distinguish an empty string from an absent one."""
+    """Return a schema that also accepts the empty string.
+
+    A built-in kind cannot distinguish an empty string from an absent one.
+    """
     return TEXT.where(
         lambda value: [problem for rule in schema.rules if value for problem in rule(value)]
     )

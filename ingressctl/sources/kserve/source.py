@@ -154,7 +154,10 @@ def _get_view(obj: Raw) -> GraphView | inferenceservices.InferenceService:
 
 
 def _find_implementations(obj: Raw, reader: Reader) -> Gateways:
-    """A graph in Knative mode has no route of its own."""
+    """Return the provider of an object's own route, and whether Knative routes it too.
+
+    A graph in Knative mode has no route of its own.
+    """
     is_graph = kind_of(obj) == inferencegraphs.KIND
     mode = deployment_modes.resolve(_get_view(obj), config.load(reader), reader)
     provider = deployment_modes.select_provider(mode, config.load_ingress(reader), reader)
@@ -173,7 +176,11 @@ def _find_allowed_gateways(obj: Raw, reader: Reader) -> GatewayChoice | None:
 
 
 def _list_additional_providers(obj: Raw, reader: Reader) -> tuple[str, ...]:
-    """If the object or the configuration is invalid, the primary pass keeps all stored routes."""
+    """Return the providers that serve an object besides the primary one.
+
+    If the object or the configuration is invalid, there are none, and the primary provider's pass
+    keeps all stored routes.
+    """
     with suppress(ConfigError, inferenceservices.FieldTypeError):
         ingress = config.load_ingress(reader)
         if ingress.additionalProviders:

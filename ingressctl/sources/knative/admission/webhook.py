@@ -77,7 +77,10 @@ def _review_serverless_service(obj: Raw, *_: object) -> Admitted:
 def _admit(
     review: _Review, obj: Raw, *, old: Raw | None, snapshot: Snapshot, settings: Settings
 ) -> Admitted:
-    """While a ConfigMap is invalid, apply the rules that do not need it, and store no defaults."""
+    """Default and validate an object with Knative's configuration.
+
+    While a ConfigMap is invalid, apply the rules that do not need it, and store no defaults.
+    """
     config, problems = _load_config(snapshot, settings)
     try:
         result = review(obj, old, config)

@@ -38,7 +38,10 @@ def check(context: CheckContext) -> Iterator[Finding]:
 
 
 def _list_edited(obj: Raw) -> list[str]:
-    """Single out the edits in a stock example if its defaults are known."""
+    """Return the edited keys in a ConfigMap's `_example`.
+
+    Single keys can be named only for a stock example whose defaults are known.
+    """
     data, annotations = obj.get("data") or {}, annotations_of(obj)
     example = data.get(EXAMPLE_KEY) or ""
     if annotations.get(config_checks.CHECKSUM_ANNOTATION) in config_checks.compute_checksums(

@@ -129,7 +129,10 @@ def _check_network_layer(context: CheckContext) -> Iterator[Finding]:
 
 
 def _report_other_layer(owner: Ref, host: str, layer: str, reader: Reader) -> Finding:
-    """Without Istio's CRDs, the VirtualService that is predicted is never written."""
+    """Report that a service's own route cannot work with a networking layer other than Istio.
+
+    Without Istio's CRDs, the predicted VirtualService is never written, so the cause differs.
+    """
     ways: list[remedies.Remedy | str] = [*remedies.WAYS_TO_LEAVE_ROUTES_TO_KNATIVE]
     if VIRTUAL_SERVICE in reader.settings.absent:
         cause = f"Knative's ingress class {layer} routes only the hosts of the components"

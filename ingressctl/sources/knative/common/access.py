@@ -90,7 +90,10 @@ def _combine(found: list[Access]) -> Access | None:
 
 
 def _read_orphaned(obj: Raw, search: BackendSearch) -> Access | None:
-    """A deleted InferenceService is still served until its children are garbage collected."""
+    """Return the recorded access policy of a backend whose service has been deleted.
+
+    A deleted InferenceService is still served until its children are garbage collected.
+    """
     recorded = (route.access for route in route_record.read(obj) or ()) if search.missing else ()
     return next(
         (candidate for candidate in recorded if candidate and candidate.holder in search.missing),
@@ -107,7 +110,10 @@ def _find_exposure(ref: Ref, search: BackendSearch, reader: Reader) -> Finding |
 
 
 def _find_ignored_authentication(obj: Raw, search: BackendSearch, reader: Reader) -> Finding | None:
-    """A DomainMapping publishes a private service on purpose, but keeps its authentication."""
+    """Report a KIngress that leads to a service whose authentication nothing enforces.
+
+    A DomainMapping publishes a private service on purpose, but keeps its authentication.
+    """
     is_own = kind_of(obj) != ingresses.KIND or keys.ROUTE in labels_of(obj)
     if is_own or not reader.is_enabled(Switch.CLOSE_UNPROTECTED_HOSTS):
         return None  # the service's own hosts are closed as those of a private one

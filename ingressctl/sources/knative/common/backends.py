@@ -53,7 +53,7 @@ class BackendSearch:
         self._is_public = True
 
     def run(self, retained: Iterable[Backend]) -> None:
-        """Follow the spec, and the backends of routes that predate it."""
+        """Search the backends of the spec, and those of the retained routes that predate it."""
         rules = self._list_rules()
         is_private = bool(rules) and all(rule.is_local for rule in rules)
         public = (*_iter_backends(rule for rule in rules if not rule.is_local), *retained)
@@ -63,7 +63,10 @@ class BackendSearch:
         self._follow(_iter_backends(rule for rule in rules if rule.is_local))
 
     def _list_rules(self) -> tuple[ingresses.Rule, ...]:
-        """An oversized spec leads nowhere, unless another controller serves it."""
+        """Return the rules of the KIngress at which the search starts.
+
+        An oversized spec has none, unless another controller serves it.
+        """
         if self._ref.group_kind != ingresses.KIND:
             return ()
         is_refused = limits.find_violation(self._origin) and adapter_registry.find_class_provider(
@@ -100,7 +103,7 @@ class BackendSearch:
             self._visit_host(host.lower().partition(":")[0].removesuffix("."))
 
     def _resolve(self, ref: Ref) -> Ref:
-        """Reach a Service and those that it is an alias of, and return the last one."""
+        """Follow a chain of ExternalName Services, record each one, and return the last."""
         chain = [ref]
         while (service := self._reach(ref)) is not None and is_alias(service):
             target = self._parse_alias(str(service["spec"].get("externalName") or ""), ref)
@@ -112,7 +115,10 @@ class BackendSearch:
         return ref
 
     def _parse_alias(self, address: str, alias: Ref) -> Ref | None:
-        """A pod's name below its Service, as in ``10-0-0-1.iris.ml.svc``, counts as the Service."""
+        """Return the Service that an ExternalName refers to, if any.
+
+        A pod's name below its Service, as in ``10-0-0-1.iris.ml.svc``, counts as the Service.
+        """
         labels = address.lower().removesuffix(".").split(".")
         domain = self._reader.settings.cluster_domain.split(".")
         if labels[-len(domain) :] == domain:
@@ -125,7 +131,10 @@ class BackendSearch:
         return short if len(labels) <= 3 and self._reader.exists(short) else None
 
     def _reach_selected(self, service: Raw) -> None:
-        """A user's own Service can select a model's pods by any of their labels."""
+        """Follow a Service to the Deployments that it selects.
+
+        A user's own Service can select a model's pods by any of their labels.
+        """
         selector = get_mapping(service.get("spec"), "selector")
         workloads = self._reader.list(DEPLOYMENT, ref_of(service).namespace) if selector else ()
         for workload in workloads:
@@ -188,7 +197,10 @@ class BackendSearch:
         return lineage.get(ref)
 
     def _report_private(self, ref: Ref) -> None:
-        """A namespace may publish its own private services, as DomainMappings do."""
+        """Record a private backend that a public KIngress of another namespace reaches.
+
+        A namespace may publish its own private services, as DomainMappings do.
+        """
         if self._is_public and ref.namespace != self._ref.namespace:
             self.private.append(ref)
 
@@ -252,7 +264,10 @@ def _iter_backends(rules: Iterable[ingresses.Rule]) -> Iterator[Backend]:
 
 
 def _iter_revisions(obj: Raw) -> Iterator[Backend]:
-    """A Knative Service can send traffic to the revisions of another one."""
+    """Yield the Services of the revisions that an object's traffic targets name.
+
+    A Knative Service can send traffic to the revisions of another one.
+    """
     for part in ("spec", "status"):
         for target in list_items(obj.get(part), "traffic"):
             if name := target.get("revisionName"):

@@ -140,7 +140,10 @@ def is_placeholder_private(obj: Raw, name: str, reader: Reader) -> bool:
 
 
 def _has_private_placeholder(ingress: Raw, rule: Rule, reader: Reader) -> bool:
-    """A cluster-local rule's hosts start with the name of its placeholder."""
+    """Return whether a Route's cluster-local rule belongs to a private placeholder Service.
+
+    The rule's hosts start with the name of that Service.
+    """
     if keys.ROUTE not in labels_of(ingress) or not (rule.is_local and rule.hosts):
         return False
     return is_placeholder_private(ingress, rule.hosts[0].partition(".")[0], reader)

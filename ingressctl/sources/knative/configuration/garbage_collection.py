@@ -93,7 +93,7 @@ def _get_last_active_time(revision: Raw) -> float:
 
 
 def _get_creation_time(revision: Raw) -> float:
-    """A Revision of unknown age never expires."""
+    """Return a Revision's creation time, or infinity if it is unknown, so that it never expires."""
     created = _parse_time(revision["metadata"].get("creationTimestamp"))
     return math.inf if created is None else created
 

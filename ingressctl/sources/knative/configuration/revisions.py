@@ -51,7 +51,10 @@ def create(state: Reconciliation, name: str) -> Raw:
 
 
 def _build_labels(configuration: Raw) -> dict[str, str]:
-    """A Revision of a routed Configuration starts as active, so that it is scaled up at once."""
+    """Build the labels of a new Revision.
+
+    A Revision of a routed Configuration starts as active, so that it is scaled up at once.
+    """
     is_routed = bool(labeler.get_routes(configuration))
     labels = {
         keys.CONFIGURATION: configuration["metadata"]["name"],

@@ -188,7 +188,10 @@ def remove_denied_hosts(
 
 
 def _is_permitted(host: str, rule: Rule, namespace: str, reader: Reader) -> bool:
-    """An in-cluster name belongs to its namespace. Any other host is up to the tenant policy."""
+    """Return whether a namespace may claim a host.
+
+    An in-cluster name belongs to its namespace. Any other host is up to the tenant policy.
+    """
     holder = _get_namespace(host, reader, is_local=rule.is_local)
     if holder == namespace and rule.is_local:
         return True
@@ -239,7 +242,10 @@ def _find_other_holder(
 
 
 def _competes_for_shared_paths(host: str, ingress: KIngress, reader: Reader) -> bool:
-    """On a host of path-based routing, only a catch-all rule cannot outrank a service's path."""
+    """Return whether a KIngress has a path that could shadow a service's on a shared host.
+
+    Only a catch-all rule cannot outrank a path of path-based routing.
+    """
     if host.lower() not in tenancy.list_shared_hosts(reader):
         return False
     paths = (path for rule in ingress.rules if host in rule.hosts for path in rule.paths)
@@ -247,7 +253,10 @@ def _competes_for_shared_paths(host: str, ingress: KIngress, reader: Reader) -> 
 
 
 def _find_shadowed_service(host: str, ingress: KIngress, reader: Reader) -> Ref | None:
-    """Gateways serve public hosts inside the cluster too, where ``name.ns`` names a Service."""
+    """Return the Service of another namespace whose short name equals a public host.
+
+    Gateways serve public hosts inside the cluster too, where ``name.ns`` names a Service.
+    """
     name, _, namespace = host.lower().partition(".")
     if "." in namespace or namespace in ("", ingress.namespace):
         return None
@@ -271,14 +280,20 @@ def _filter_tls_hosts(ingress: KIngress, is_kept: Callable[[str], bool]) -> KIng
 
 
 def _has_only_probe_hosts(ingress: KIngress) -> bool:
-    """Contour's endpoint probes use hosts that name their namespace and never resolve."""
+    """Return whether all hosts of a KIngress are those of Contour's endpoint probes.
+
+    Such hosts contain their namespace, and never resolve.
+    """
     suffix = f".{ingress.namespace}.{names.CONTOUR_PROBE_DOMAIN}"
     parts: tuple[Rule | ingresses.Tls, ...] = (*ingress.rules, *ingress.tls)
     return all(host.endswith(suffix) for part in parts for host in part.hosts or _ANY_HOST)
 
 
 def _filter_annotations(ingress: KIngress, reader: Reader) -> dict[str, str]:
-    """Knative's own annotations always stay, because some of them enable authorization."""
+    """Return the annotations that the tenant policy allows.
+
+    Knative's own annotations always stay, because some of them enable authorization.
+    """
     allowed = tenancy.filter_annotations(ingress.annotations, ingress.namespace, reader)
     return {
         key: value

@@ -202,7 +202,10 @@ class _Reconciler:
         return replace(outcome, status=new, probes=probed.requests, findings=reported)
 
     def _probe(self, ingress: KIngress, translation: Translation) -> Readiness:
-        """A generation that was Ready is probed again only if it moves to another gateway."""
+        """Return whether the gateways serve a KIngress, and probe them if necessary.
+
+        A generation that was Ready is probed again only if it moves to another gateway.
+        """
         if (
             ingress.is_ready
             and translation.pending is None

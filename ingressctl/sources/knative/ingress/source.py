@@ -51,7 +51,10 @@ def _format_hosts(obj: Raw) -> str:
 
 
 def _trim_secret(obj: Raw) -> Raw:
-    """The cache keeps a Secret's data only while something uses it."""
+    """Reduce a Secret for the cache, and set its data aside unless it holds a certificate.
+
+    The cache keeps a Secret's data only while something uses it.
+    """
     if _CERTIFICATE_KEYS.isdisjoint(obj.get("data") or ()):
         return withheld_secrets.set_data_aside(obj)
     return managed_fields.compact(obj)

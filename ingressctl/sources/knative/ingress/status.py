@@ -91,7 +91,10 @@ def build_write_failed(obj: Raw, rejected: Ref, message: str) -> Status:
 def _build(
     obj: Raw, configured: ConditionState, balancer: ConditionState, ready: ConditionState
 ) -> Status:
-    """The stored addresses stay, because Knative points the Route's Service at them."""
+    """Return a KIngress's status with these conditions.
+
+    The stored addresses stay, because Knative points the Route's Service at them.
+    """
     by_type = {LOAD_BALANCER_READY: balancer, CONFIGURED: configured, "Ready": ready}
     status = dict(obj.get("status") or {})
     status["conditions"] = [

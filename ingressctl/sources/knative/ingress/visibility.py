@@ -64,5 +64,8 @@ def _list_services(rule: Rule) -> frozenset[str]:
 
 
 def _has_in_cluster_name(rule: Rule) -> bool:
-    """A rule without one may have been public under the same hosts."""
+    """Return whether a rule has a Service's DNS name among its hosts.
+
+    A rule without one may have been public under the same hosts.
+    """
     return any(map(naming.is_service_host, rule.hosts))

@@ -64,7 +64,10 @@ def reconcile(state: AutoscalerReconciliation) -> None:
 
 
 def _is_restored_in_reserve(state: AutoscalerReconciliation) -> bool:
-    """An old revision has no pod to prove itself with, and would time out as if it had failed."""
+    """Return whether a revision was restored from a backup without a route or a pod.
+
+    It has no pod that could become ready, so it would time out as if it had failed.
+    """
     if state.conditions.is_true(INITIALIZED) or state.scaling.is_reachable or state.get_replicas():
         return False
     revision = state.get(resources.REVISION, state.name) or {}
@@ -72,9 +75,10 @@ def _is_restored_in_reserve(state: AutoscalerReconciliation) -> bool:
 
 
 def _needs_first_pod(state: AutoscalerReconciliation) -> bool:
-    """A restored Deployment has no replica whether its revision was idle or had failed.
+    """Return whether a restored revision must start a pod to become ready.
 
-    Only a pod can tell which, and no request would start one, because the revision has no route.
+    A restored Deployment has no replica whether its revision was idle or had failed. Only a pod can
+    show which, and no request would start one, because the revision has no route.
     """
     is_starting = state.conditions.status(ACTIVE) == "Unknown" and state.scaling.is_reachable
     if not is_starting or state.conditions.is_true(INITIALIZED) or state.get_replicas():
@@ -88,7 +92,10 @@ def _is_restored(state: AutoscalerReconciliation) -> bool:
 
 
 def wake_only(state: AutoscalerReconciliation) -> None:
-    """Without valid settings, keep the size, except to give held requests a first replica."""
+    """Scale from zero to one for held requests, and otherwise keep the size.
+
+    This is the only scaling while the settings are invalid.
+    """
     replicas, recommended = state.get_replicas(), _get_result(state).decision
     if not replicas:
         state.request = ScalingRequest(state.scaling, replicas, is_proxied=True)
@@ -162,7 +169,10 @@ def _select_mode(
     desired: Decision | None,
     needs_activator: bool | None,
 ) -> Mode:
-    """An active revision keeps its mode until the load is known, so a restart moves no traffic."""
+    """Choose whether requests pass the activator (Proxy) or go straight to the pods (Serve).
+
+    An active revision keeps its mode until the load is known, so a restart moves no traffic.
+    """
     is_active = state.conditions.is_true(ACTIVE)
     if not (is_active if desired is None else desired.replicas):
         return "Proxy"
@@ -174,7 +184,10 @@ def _select_mode(
 
 
 def _report_reason(state: AutoscalerReconciliation, desired: Decision | None) -> None:
-    """Without a decision, the last reason still applies, unless the pods are starting."""
+    """Record the reason for the revision's size in `status.annotations`.
+
+    Without a decision, the last reason still applies, unless the pods are starting.
+    """
     is_starting = state.conditions.status(ACTIVE) == "Unknown"
     reason = desired.reason if desired else _STARTING if is_starting else ""
     if reason and state.reader.snapshot.autoscaler is not None:

@@ -50,7 +50,10 @@ def _load_config(reader: Reader) -> tuple[AutoscalerConfig, str]:
 
 
 def _report_config_error(state: AutoscalerReconciliation, message: str) -> None:
-    """A revision that is running stays ready. One that is starting reports why it cannot."""
+    """Report an invalid configuration in the PodAutoscaler's conditions.
+
+    A revision that is running stays ready. One that is starting reports why it cannot.
+    """
     state.errors.append(ReconcileFailure(message, "config"))
     state.conditions.set(CONFIGURED, "False", "InvalidConfiguration", message)
     if state.conditions.status(ACTIVE) == "Unknown":

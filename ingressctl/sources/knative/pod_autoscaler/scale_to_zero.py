@@ -30,7 +30,7 @@ _PROBE_HEADERS = (("User-Agent", "Knative-Autoscaling-Probe"),)
 
 
 def advance(state: AutoscalerReconciliation, sks: Raw, idle: Decision) -> Decision | None:
-    """Take the next step for a decision of zero. Return the desired size, or None if unknown."""
+    """Take the next step of scaling to zero. Return the desired size, or None if unknown."""
     if not state.scaling.can_scale_to_zero:
         return _keep_one(state, idle, "enable-scale-to-zero is false")
     status, age = state.conditions.status(ACTIVE), state.measure_age(state.conditions.get(ACTIVE))

@@ -94,7 +94,7 @@ def resolve_targets(obj: Raw, *, reader: Reader) -> tuple[TrafficTarget, ...]:
 
 
 def _predict_route_target(namespace: str, reader: Reader, kind: Kind, name: str) -> Raw:
-    """Stand in for the target of a user's own Route. One that the input lacks may still exist."""
+    """Predict the target of a user's own Route. One that the input lacks may still exist."""
     parent = name if kind == KNATIVE_CONFIGURATION else name.rpartition("-")[0]
     refs = (Ref(*item, namespace, parent) for item in (KNATIVE_SERVICE, KNATIVE_CONFIGURATION))
     unknown = {"metadata": {"name": parent, "namespace": namespace}}
@@ -103,7 +103,7 @@ def _predict_route_target(namespace: str, reader: Reader, kind: Kind, name: str)
 
 
 def _predict_child(service: Raw, reader: Reader, kind: Kind, name: str) -> Raw:
-    """Stand in for a Service's Configuration or Revision, which snapshots rarely include."""
+    """Predict a Service's Configuration or Revision, which snapshots rarely include."""
     if kind == KNATIVE_CONFIGURATION:
         return {
             "status": {"latestReadyRevisionName": get_latest_ready_revision(service, reader=reader)}

@@ -43,7 +43,10 @@ def declare(
 
 
 def _get_reachability(state: Reconciliation, revision: Revision, deployment: Raw) -> str:
-    """If all pods fail, the Revision is unreachable and scales to zero despite min-scale."""
+    """Return the PodAutoscaler's `reachability`, from the Revision's routing state.
+
+    If all pods fail, the Revision is unreachable and scales to zero despite min-scale.
+    """
     has_replicas = (deployment.get("spec") or {}).get("replicas")
     has_ready = (deployment.get("status") or {}).get("readyReplicas")
     if readiness.has_failed(state) and has_replicas and not has_ready:

@@ -78,7 +78,10 @@ def _reconcile_children(
 def _reconcile_without_config(
     state: Reconciliation, revision: Revision, workload: Raw | None, scaler: Raw | None
 ) -> None:
-    """A Revision that is already deployed keeps serving, and its Deployment is left as it is."""
+    """Update only the status and the PodAutoscaler while the configuration is invalid.
+
+    A Revision that is already deployed keeps serving, and its Deployment is left as it is.
+    """
     if workload is None or scaler is None:
         state.conditions.copy(readiness.RESOURCES, state.conditions.get(_CONFIGURED))
         return

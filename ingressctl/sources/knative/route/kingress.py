@@ -179,7 +179,10 @@ class _PathBuilder:
         return {**split, "appendHeaders": headers}
 
     def _get_port(self, target: TrafficTarget, revision: str) -> int:
-        """An earlier revision in a rollout may use another protocol than the latest one."""
+        """Return the port of a revision's Service, by its protocol.
+
+        An earlier revision in a rollout may use another protocol than the latest one.
+        """
         if self._uses_tls:
             return _TLS_PORT
         ref = Ref(*resolution.REVISION, self._namespace, revision)

@@ -134,7 +134,10 @@ def _is_consistent(entry: Entry) -> bool:
 
 
 def _schedule_entry(entry: Entry, now: int, seconds: int) -> Entry:
-    """No step is shorter than the time that the first one took to reach the gateways."""
+    """Compute the size and duration of a rollout's steps, once the first one is served.
+
+    No step is shorter than the time that the first one took to reach the gateways.
+    """
     start, remaining = entry.step_params.starttime, entry.percent - 1
     if entry.step_params.step_duration or start <= 0 or remaining <= 0:
         return entry

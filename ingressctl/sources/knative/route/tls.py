@@ -69,7 +69,10 @@ def _declare_local(state: Reconciliation, tag_hosts: Mapping[str, Hosts]) -> lis
 
 
 def _needs_certificate(state: Reconciliation, host: str) -> bool:
-    """A tenant must not obtain a certificate for a host that its policy denies."""
+    """Return whether a host is public and allowed by the tenant policy.
+
+    A tenant must not obtain a certificate for a host that its policy denies.
+    """
     return (
         bool(host)
         and not host.endswith(f".{state.reader.settings.cluster_domain}")

@@ -42,7 +42,10 @@ def reconcile(obj: Raw, *, reader: Reader, now: datetime) -> Outcome:
 
 
 def _has_sidecars(revision: Ref, name: str, reader: Reader) -> bool:
-    """While the revision has no pod, the stored DestinationRule has the answer."""
+    """Return whether all pods of a revision have Istio sidecars.
+
+    While it has no pod, the stored DestinationRule shows the last result.
+    """
     if pods := reader.list(
         resources.POD.identity, revision.namespace, {keys.REVISION: revision.name}
     ):

@@ -55,7 +55,10 @@ def sync_route(state: Reconciliation) -> Raw | None:
 
 
 def find_visibility(service: Raw, reader: Reader) -> Visibility:
-    """A private Service has a private Route, or private routes if Envoy serves it directly."""
+    """Return which of a Knative Service's children and routes are private.
+
+    A private Service has a private Route, or private routes if Envoy serves it directly.
+    """
     is_labeled = private_rules.has_own_privacy(service, reader)
     if not (is_labeled or publication.has_private_parent(service, reader)):
         return PUBLIC
@@ -81,7 +84,10 @@ def _sync(
     annotations: Mapping[str, str],
     spec: Raw,
 ) -> Raw | None:
-    """Declare a child. It is pinned because it may copy the stored spec and `routes`."""
+    """Declare a child, and return the stored one if it is up to date and observed.
+
+    The write is pinned to the stored version, because it may copy that version's spec and `routes`.
+    """
     stored = state.get(resource, state.name)
     state.add_child(resource, state.name, labels, annotations, is_pinned=True, spec=spec)
     if stored is None:

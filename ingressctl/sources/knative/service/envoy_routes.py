@@ -61,7 +61,10 @@ def _list_host_claims(obj: Raw, reader: Reader) -> tuple[Claim, ...]:
 
 
 def _build_claim(host: Host, owner: Owner) -> Claim:
-    """No record shows which of its hosts a Knative Service serves, so only its age counts."""
+    """Build a Knative Service's claim to a host.
+
+    No record shows which hosts it already serves, so only its age counts.
+    """
     return Claim(owner.ref, ownership.SERVED + host.name.lower(), False, owner.created)
 
 

@@ -33,7 +33,10 @@ def apply(obj: Raw, request: Request, *, stored: Raw, reader: Reader) -> Edit:
 
 
 def _mark_abort(obj: Raw, stored: Raw) -> Raw:
-    """Without this mark, the traffic would return only as fast as the stable version's pods."""
+    """Annotate a service with the generation in which its canary is aborted.
+
+    Without that, traffic would return only as fast as the stable version's pods start.
+    """
     generation = get_generation(stored) + (obj["spec"] != stored["spec"])
     annotations = {**annotations_of(obj), ABORTED_GENERATION: str(generation)}
     return {**obj, "metadata": {**obj["metadata"], "annotations": annotations}}

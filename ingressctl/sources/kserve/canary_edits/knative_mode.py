@@ -81,7 +81,10 @@ def _promote(
 
 
 def _leave_to_plan(edit: Edit, plan: Plan, progress: rollouts.Progress | None) -> Edit:
-    """Keep the plan in a manifest, or the next model would get all traffic unchecked."""
+    """Leave the promotion to the rollout plan, which stays in the manifest.
+
+    Without the plan, the next model would get all traffic unchecked.
+    """
     if progress and progress.phase == "RolledBack":
         raise CanaryError(
             f"canary {LATEST} ({progress.canary}) {overrides.describe_risk(progress)}",

@@ -66,7 +66,10 @@ def _plan_promotion(
 def _check_served(
     service: InferenceService, name: str, request: Request, reader: Reader
 ) -> CanaryError | None:
-    """Object to a canary whose share no caller sends. One at 0% does not seem to have served."""
+    """Return an error if a canary to be promoted has a weight, but has received no traffic.
+
+    A canary at 0% passes, because nobody expects it to have served.
+    """
     if not any(item.trafficPercent for item in service.canaries if item.predictor.name == name):
         return None
     if not reader.settings.controller.has(Feature.CANARY_WEIGHTS):
@@ -142,7 +145,10 @@ def _check_handover(edit: Edit, name: str, reader: Reader, *, is_copied: bool) -
 
 
 def _may_have_traffic(service: InferenceService, name: str, reader: Reader) -> bool:
-    """A canary at 0% has traffic until the routes have followed the spec."""
+    """Return whether a canary has traffic in the spec, an override or the stored routes.
+
+    A canary at 0% has traffic until the routes have followed the spec.
+    """
     canary = next(item for item in service.canaries if (item.predictor.name or "") == name)
     if canary.trafficPercent > 0 or overrides.is_overridden(service, name):
         return True

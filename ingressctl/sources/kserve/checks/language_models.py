@@ -64,7 +64,10 @@ def _check_limit(context: KServeContext, owner: Ref, obj: Raw, remedy: str) -> I
 
 
 def _check_revisions(obj: Raw, knative_service: str) -> Iterator[Finding]:
-    """A revision may not exist yet, so only the start of its name is checked."""
+    """Report a rewrite's backend that cannot be a revision of the service.
+
+    A revision may not exist yet, so only the start of its name is checked.
+    """
     for name in _list_backends(obj):
         if not name.startswith(f"{knative_service}-"):
             yield _report_backend(ref_of(obj), name, f"a revision such as {knative_service}-00001")

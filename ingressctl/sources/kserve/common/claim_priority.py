@@ -51,7 +51,10 @@ def build_claims(
 
 
 def _is_exclusive(host: str, owner: Ref, cluster_domain: str) -> bool:
-    """Route objects do not mark shared hosts, but only a service's own hosts have its name."""
+    """Return whether a public host belongs to this service alone.
+
+    Route objects do not mark shared hosts, but only a service's own hosts contain its name.
+    """
     _, _, domain = host.partition(".")
     is_in_cluster = domain == owner.namespace or naming.is_in_cluster(host, cluster_domain)
     return owner.name in host and not is_in_cluster

@@ -106,7 +106,10 @@ def load_ingress(reader: Reader) -> configmaps.IngressConfig:
 
 
 def load_ingress_or_default(reader: Reader) -> configmaps.IngressConfig:
-    """Like `load_ingress`, for callers that leave it to a check to report an invalid key."""
+    """Load the ingress settings, or return the defaults if they are invalid.
+
+    Use it where a check reports the invalid key.
+    """
     try:
         return load_ingress(reader)
     except configmaps.ConfigError:

@@ -114,7 +114,10 @@ def record_tags(obj: Raw, outcome: Outcome, reader: Reader) -> Outcome:
 
 
 def _find_labeled_uid(obj: Raw, name: str, reader: Reader) -> str:
-    """Where ingressctl creates the placeholders, each has its label from the start."""
+    """Return the UID of a tag's placeholder Service that was labeled private, or "".
+
+    Where ingressctl creates the placeholders, none is needed: each has its label from the start.
+    """
     if reader.settings.replaces_serving:
         return ""
     placeholder = reader.get(Ref(*SERVICE, ref_of(obj).namespace, name)) or {}

@@ -51,7 +51,10 @@ def configure(
 
 
 def _select_cors(annotations: Mapping[str, str], ingress: IngressConfig) -> Cors | None:
-    """An invalid annotation allows no origin, since it may have been meant to allow fewer."""
+    """Return the CORS policy from the annotation, or else from the ingress settings.
+
+    An invalid annotation allows no origin, since it may have been meant to allow fewer.
+    """
     try:
         config = cors.parse_annotation(annotations[CORS]) if CORS in annotations else ingress.cors
     except cors.CorsError:

@@ -47,7 +47,7 @@ class TaggedStep(Value, frozen=True):
 
     @property
     def path(self) -> tuple[Call, ...]:
-        """All the calls that must forward the header."""
+        """The calls that must forward the header."""
         return (*self.outer, self.call)
 
 

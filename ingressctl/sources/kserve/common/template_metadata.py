@@ -57,7 +57,10 @@ def is_route_annotation(key: str) -> bool:
 def _keep_route_keys(
     workload: Raw, stored: Raw | None, field: str, is_route_key: Callable[[str], bool]
 ) -> Raw:
-    """A new template gets none. An existing one keeps its own, as a removal would restart it."""
+    """Keep the stored template's route-only labels or annotations, and add no new ones.
+
+    Removing them from an existing template would restart its pods.
+    """
     template = workload["spec"]["template"]
     desired = get_mapping(template, "metadata", field)
     current = get_mapping(stored, "spec", "template", "metadata", field)

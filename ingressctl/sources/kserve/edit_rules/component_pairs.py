@@ -70,7 +70,10 @@ def check(
 
 
 def _identify(scope: ServiceScope, name: str) -> object:
-    """Without its runtime, only the spec describes a model."""
+    """Return the identity of a component's model.
+
+    If its runtime is unknown, the spec alone identifies it.
+    """
     spec = scope.get_component_spec(name)
     return spec and (model_identity.identify_component(scope, name) or model_fields.describe(spec))
 

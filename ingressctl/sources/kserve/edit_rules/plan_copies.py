@@ -29,7 +29,7 @@ def check_edit(before: ServiceScope, after: ServiceScope) -> Iterator[Finding]:
 
 
 def check(scope: ServiceScope) -> Iterator[Finding]:
-    """Announce that cost before a plan is edited, if KServe's configuration is known."""
+    """Report that each edit of the plan will replace the pods, if KServe's settings are known."""
     if _is_copied(scope) and scope.has_config:
         yield _report(scope, "each edit of the plan replaces the pods").lower_if(True)
 

@@ -67,9 +67,9 @@ def _is_predictor_accepted(before: ServiceScope, after: ServiceScope, plan: Plan
 
 
 def _may_be_returning(before: ServiceScope, plan: Plan) -> bool:
-    """Return whether an unaccepted model is still replacing pods, whose model may be wanted back.
+    """Return whether an unaccepted model is still replacing pods, so an edit may be a revert.
 
-    The record need not have that one, as after an edit of its runtime.
+    The record need not have the earlier model, as after an edit of its runtime.
     """
     deployment = before.get_deployment(before.service.object_name("predictor"))
     is_updating = not workload_progress.is_rolled_out(deployment)

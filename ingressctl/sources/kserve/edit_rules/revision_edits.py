@@ -39,7 +39,10 @@ def check_abandoned(before: ServiceScope, after: ServiceScope) -> Iterator[Findi
 
 
 def _get_served_percent(scope: ServiceScope, component: str) -> int:
-    """Prefer the share in the Knative Service, which a rollout plan may have set."""
+    """Return the latest revision's share, from the Knative Service or else from the spec.
+
+    A rollout plan may have set the former.
+    """
     service = scope.service
     stored = scope.reader.get(scope.build_ref(KNATIVE_SERVICE, service.object_name(component)))
     if stored and uid_of(service.raw):

@@ -24,7 +24,7 @@ from ingressctl.sources.kserve.rollouts import (
 
 
 def check(before: ServiceScope, after: ServiceScope) -> Iterator[Finding]:
-    """Report what an edit does to a plan, or to a canary that was taken to 100% by hand."""
+    """Report what an edit does to a plan, or to a canary that was set to 100% manually."""
     if obstacles.check_controller(after):
         return
     old, plan = before.service.raw, rollouts.read_plan(after.service.raw)
@@ -85,7 +85,10 @@ def _check_overload(
 
 
 def _has_given_last_pod(progress: Progress) -> bool:
-    """No order of edits avoids that outage, which `rollout_outages` reports."""
+    """Return whether the stable version's only pod is stopped for the canary.
+
+    No order of edits avoids that outage, which `rollout_outages` reports.
+    """
     return progress.size is not None and progress.size.is_stable_stopped
 
 

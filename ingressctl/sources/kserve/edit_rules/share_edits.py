@@ -69,7 +69,10 @@ def check_shifts(before: ServiceScope, after: ServiceScope) -> Iterator[Finding]
 
 
 def _compute_served_shares(before: ServiceScope, after: ServiceScope) -> tuple[Shares, Shares]:
-    """Prefer the stored routes to the spec, and give canaries nothing where nothing splits."""
+    """Return the shares that are served before and after an edit.
+
+    A canary gets nothing if no stored route has it, or if the controller splits no traffic.
+    """
     old, new = versions.compute_shares(before, after)
     has_weights = after.reader.settings.controller.has(Feature.CANARY_WEIGHTS)
     for scope, shares in ((before, old), (after, new)):

@@ -181,15 +181,18 @@ def _hands_over(scope: ServiceScope) -> bool:
 
 
 def _has_pods(scope: ServiceScope, name: str) -> bool:
-    """A workload that serves nothing can lose nothing, and the edit may be its repair."""
+    """Return whether a Deployment has pods, or may have some because it is only predicted.
+
+    A workload that serves nothing can lose nothing, and the edit may be its repair.
+    """
     deployment = scope.get_deployment(name)
     return not uid_of(deployment) or workload_progress.count_pods(deployment) > 0
 
 
 def _list_affected(before: ServiceScope, after: ServiceScope, name: str) -> tuple[Ref, ...]:
-    """Return nothing unless a workload of the stored service gets requests during the edit.
+    """Return the objects that an edit of a workload affects, or none if it gets no requests.
 
-    Otherwise return the service, and also the caller if only another object sends them.
+    Those are the service, and also the caller if only another object sends the requests.
     """
     ref, (old, new) = after.service.ref, versions.compute_shares(before, after)
     if name == before.service.object_name("predictor"):

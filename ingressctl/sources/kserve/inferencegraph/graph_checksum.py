@@ -53,7 +53,7 @@ def read_checksum(workload: Raw | None) -> str | None:
 
 
 def _compute_checksum(text: str) -> str:
-    """Ignore the formatting, and the fields that only the autoscaler reads."""
+    """Hash a graph, ignoring its formatting and the fields that only the autoscaler reads."""
     try:
         document: Any = json.loads(text)
         fields = {key: value for key, value in document.items() if key not in _SCALING_FIELDS}

@@ -44,7 +44,10 @@ def check_progress(
 
 
 def _is_draining(scope: GraphScope, deployment: Raw) -> bool:
-    """A Deployment stops counting its old pods before the gateways have dropped them."""
+    """Return whether the gateways may still send requests to a Deployment's old pods.
+
+    A Deployment stops counting its old pods before the gateways have dropped them.
+    """
     finished = workload_progress.get_finish_time(deployment)
     return scope.now is not None and waits.wait_for_settling(finished, scope.reader, scope.now)
 

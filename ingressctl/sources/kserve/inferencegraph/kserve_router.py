@@ -66,7 +66,10 @@ def _find_moved_hosts(scope: GraphScope, router: Raw) -> set[str]:
 
 
 def _is_own_host(host: str, service: Raw) -> bool:
-    """A router from before the takeover calls NAME.NAMESPACE, whose route follows every change."""
+    """Return whether a host is a service's own routed address, NAME.NAMESPACE.
+
+    A router from before the takeover calls that host, whose route follows every change.
+    """
     is_routed = host == _get_address_host(route_status.decode(service))
     return is_routed and host.partition(".")[0] == service["metadata"]["name"]
 

@@ -76,7 +76,10 @@ def check_knative_host(scope: GraphScope) -> GraphRoutingResult:
 
 
 def reconcile_knative(scope: GraphScope, router: ConditionState) -> GraphRoutingResult:
-    """Leave the host to Knative, unless it must be at other gateways. Raises ConfigError."""
+    """Route a Knative-mode graph only if it needs gateways other than Knative's.
+
+    Otherwise Knative serves its host. Raises ConfigError.
+    """
     graph, reader = scope.graph, scope.reader
     if privacy.find_obstacle(graph.raw, reader):
         host = domain_templates.format_internal_host(graph, graph.name, reader)
@@ -140,7 +143,10 @@ def reconcile(scope: GraphScope, router: ConditionState) -> GraphRoutingResult:
 
 
 def _withhold_route(url: str) -> GraphRoutingResult:
-    """`reconcile.served.visibility` adds the cause, also if the reconcile fails before this."""
+    """Return a result that removes the graph's public route.
+
+    `reconcile.served.visibility` adds the cause, also if the reconcile fails before this point.
+    """
     return GraphRoutingResult(ConditionState("True", WITHHELD_REASON), url=url, keep=PRUNE_PUBLIC)
 
 

@@ -62,7 +62,10 @@ def build_container(scope: GraphScope, stored: Raw | None) -> dict[str, Any]:
 
 
 def _build_security_context(scope: GraphScope, stored: Raw | None) -> Raw:
-    """An existing router gets the seccomp profile with its next image, to avoid a restart."""
+    """Build the security context of the router's container.
+
+    An existing router gets the seccomp profile with its next image, to avoid a restart.
+    """
     pod = (((stored or {}).get("spec") or {}).get("template") or {}).get("spec") or {}
     is_deferred = any(
         item.get("image") == scope.router.image

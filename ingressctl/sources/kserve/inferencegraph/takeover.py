@@ -60,7 +60,10 @@ def record_origin(graph: Raw, outcome: Outcome, reader: Reader) -> Outcome:
 
 
 def _is_newer_than_takeover(graph: Raw, reader: Reader) -> bool:
-    """Beside KServe, either controller may be the first to write the status of a new graph."""
+    """Return whether a graph was created after ingressctl started to manage routes.
+
+    The status cannot show that: beside KServe, either controller may be the first to write it.
+    """
     since, created = reader.snapshot.managed_since, get_text(graph, "metadata", "creationTimestamp")
     if not (since and created and reader.settings.controller.shares_status):
         return False

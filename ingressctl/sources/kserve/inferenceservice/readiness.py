@@ -79,7 +79,10 @@ def build_events(service: InferenceService, conditions: Conditions) -> tuple[Eve
 
 
 def _is_failure(condition: Raw, conditions: Conditions) -> bool:
-    """Informational conditions do not count, nor do routes that wait for a component's update."""
+    """Return whether a condition reports a failure.
+
+    Informational conditions do not count, nor do routes that wait for a component's update.
+    """
     if condition.get("status") != "False" or condition.get("severity"):
         return False
     awaited = (name for name in READY if condition.get("reason") == format_not_created_reason(name))

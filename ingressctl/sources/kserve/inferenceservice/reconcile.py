@@ -148,7 +148,10 @@ def _run_phases(scope: ServiceScope, now: datetime) -> Outcome:
 
 
 def _has_weights_to_size(scope: ServiceScope) -> bool:
-    """A preview shows the end of a change, in which each canary has its weight."""
+    """Return whether the controller must size pods for a canary weight in the spec.
+
+    A preview need not, because it shows the end of a change, in which each canary has its weight.
+    """
     service, reader = scope.service, scope.reader
     if not (reader.snapshot.is_live and "workloads" in reader.settings.write):
         return False
@@ -254,7 +257,7 @@ def _list_services_to_overlay(scope: ServiceScope, components: ComponentsResult)
 
 
 def _is_written_first(stored: Raw, scope: ServiceScope) -> bool:
-    """Whether an update of this Service is stored before the routes that depend on it.
+    """Return whether an update of this Service is stored before the routes that depend on it.
 
     Routes served over xDS take effect before any write, so they must follow the stored ports.
     """

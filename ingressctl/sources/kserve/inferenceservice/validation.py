@@ -55,7 +55,10 @@ def find_errors(service: InferenceService, mode: str, reader: Reader) -> tuple[F
 def _check_kserve_rules(
     service: InferenceService, mode: str, lacking: Features
 ) -> tuple[FieldError, ...]:
-    """Defaulting copies the whole spec, so it only runs where it can change the result."""
+    """Return the errors that KServe's webhook would find.
+
+    Defaulting copies the whole spec, so it only runs where it can change the result.
+    """
     annotated = service.annotations.get(MODE_ANNOTATION) or mode
     annotated = configmaps.LEGACY_MODES.get(annotated, annotated)
     if Feature.NEW_MODE_NAMES in lacking:  # the annotation may be a name that the release ignores
@@ -87,7 +90,10 @@ def _is_never_enabled(_switch: str) -> bool:
 
 
 def _check_backend_count(service: InferenceService, reader: Reader) -> Iterator[FieldError]:
-    """Routes only list ready canaries, so the provider would notice after all are deployed."""
+    """Report more canaries than an HTTPRoute rule has room for.
+
+    Routes list only ready canaries, so the provider would notice only after all are deployed.
+    """
     count, limit = len(service.canaries), route_limits.MAX_BACKEND_REFS
     if count < limit:
         return
@@ -105,7 +111,10 @@ def _check_backend_count(service: InferenceService, reader: Reader) -> Iterator[
 
 
 def _check_revision_split(service: InferenceService, reader: Reader) -> Iterator[FieldError]:
-    """KServe admits any percentage, but Knative rejects it once two revisions share traffic."""
+    """Report a `canaryTrafficPercent` outside 0 to 100.
+
+    KServe admits any percentage, but Knative rejects it once two revisions share traffic.
+    """
     for name, component in service.components:
         percent = component.canaryTrafficPercent or 0
         if 0 <= percent <= 100 or not reader.is_enabled(Switch.VALIDATE_CANARY_PERCENT):

@@ -53,7 +53,7 @@ def take_traffic(service: InferenceService, outcome: Outcome, reader: Reader) ->
 
 
 def _rebuild_routes(scope: ServiceScope, outcome: Outcome) -> Outcome:
-    """In Standard mode, route the service as it was last applied, but with lower weights."""
+    """Route a Standard-mode service as it was last applied, but with lower canary weights."""
     service, reader = scope.service, scope.reader
     stable = kserve_backends.find_routed_predictor(scope) if scope.stored_canaries else ""
     if not stable or not workload_progress.count_pods(scope.get_deployment(stable)):
@@ -106,7 +106,7 @@ def _is_above(scope: ServiceScope, stored: Raw, lowered: Raw) -> bool:
 
 
 def _patch_knative_services(scope: ServiceScope, outcome: Outcome) -> Outcome:
-    """In Knative mode, edit only the split of each Knative Service that could not be built."""
+    """Patch only the traffic split of each Knative Service that could not be built."""
     service, built = scope.service, {child.ref for child in outcome.children}
     patches = []
     for component, _ in service.components:

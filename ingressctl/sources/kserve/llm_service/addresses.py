@@ -91,7 +91,10 @@ def _select_listeners(gateway: Raw, parent: Raw, preferred: str) -> list[Raw]:
 
 
 def _list_hosts(route: Raw, gateway: Raw, listener: Raw) -> list[str]:
-    """KServe waits for the Gateway's address. One in a file is assumed to get it."""
+    """Return the hosts of a route at a listener, or [] while the Gateway has no address.
+
+    KServe waits for that address. A Gateway from a file is assumed to get one.
+    """
     addresses = list_items(gateway.get("status"), "addresses")
     values = [str(address["value"]) for address in addresses if address.get("value")]
     if gateway.get("status") and not values:

@@ -69,7 +69,10 @@ def _list_picker_containers(service: MergedService) -> list[Raw]:
 
 
 def _list_picker_ports(service: MergedService) -> list[Raw]:
-    """The ports follow the picker's containers, and not the port that the pool names."""
+    """Return the ports of the endpoint picker's Service.
+
+    They come from the picker's containers, and not from the port that the pool names.
+    """
     ports = {
         port["name"]: port
         for container in _list_picker_containers(service)

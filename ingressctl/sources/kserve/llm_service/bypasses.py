@@ -108,7 +108,10 @@ def _iter_reaching_routes(
 
 
 def _iter_public_parents(route: Raw, reader: Reader) -> Iterator[str]:
-    """Files may lack a Gateway's Service, which `check_input` then reports as unknown."""
+    """Yield a description of each parent of a route that is, or may be, public.
+
+    Files may lack a Gateway's Service, which `check_input` then reports as unknown.
+    """
     gateways = gateway_services.list_parents(route)
     for parent in get_mapping(route, "spec").get("parentRefs") or ():
         if str(parent.get("kind")).endswith("ListenerSet"):

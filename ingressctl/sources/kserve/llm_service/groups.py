@@ -63,7 +63,10 @@ def _list_ready(namespace: str, group: str, reader: Reader) -> tuple[MergedServi
 
 
 def _iter_if_ready(obj: Raw, reader: Reader) -> Iterator[MergedService]:
-    """A member that has yet to start is assumed to become ready, unless its route cannot."""
+    """Yield a group's member, merged with its presets, if it can receive traffic.
+
+    A member that has yet to start is assumed to become ready, unless its route cannot.
+    """
     status = obj.get("status") or {}
     required = ("RouterReady", "WorkloadsReady") if uid_of(obj) else ("RouterReady",)
     is_failing = any(conditions.get_status(status, kind) == "False" for kind in required)

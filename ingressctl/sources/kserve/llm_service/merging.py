@@ -40,7 +40,7 @@ class MergedService(Value, frozen=True):
 
     @property
     def router(self) -> Raw:
-        """``spec.router``, in which an empty mapping asks for the default."""
+        """The field ``spec.router``, in which an empty mapping asks for the default."""
         return get_mapping(self.spec, "router")
 
     @property
@@ -130,7 +130,10 @@ def _load_base(name: str, service: Ref, reader: Reader) -> Raw:
 
 
 def _find_preset(preset: str, obj: Raw, reader: Reader) -> Raw | None:
-    """KServe pins the names of presets in the status, and a distribution may prefix them."""
+    """Return the LLMInferenceServiceConfig of a preset, if it exists.
+
+    KServe pins the names of presets in the status, and a distribution may prefix them.
+    """
     status = get_mapping(obj, "status")
     pinned = get_mapping(status, "annotations").get(f"serving.kserve.io/{preset}")
     used = (config.get("name") for config in list_items(status, "appliedConfigs"))
@@ -188,7 +191,11 @@ def _iter_template_fields(
 
 
 def _expand(merged: Raw, expander: Expander) -> Raw:
-    """Leave out the picker's command line, whose templates use more than routes depend on."""
+    """Expand the templates in the route, the gateway, the pool and the model.
+
+    The picker's command line is left out, because its templates use values that routes do not
+    depend on.
+    """
     router = dict(get_mapping(merged, "router"))
     for key in router.keys() & {"route", "gateway"}:
         router[key] = expander.expand(router[key])

@@ -119,7 +119,10 @@ def _select_provider(reader: Reader) -> str:
 
 
 def _iter_routes(obj: Raw, found: ServingGateway, provider: str, reader: Reader) -> Iterator[Route]:
-    """The model header is removed, because it could select another service at the Gateway."""
+    """Yield the route that forwards from the model host to KServe's Gateway.
+
+    The model header is removed, because it could select another service at the Gateway.
+    """
     ref, settings = ref_of(obj), membership.load_settings(reader)
     if settings is None:
         return
@@ -163,7 +166,10 @@ def _add_adapters(obj: Raw) -> Raw:
 
 
 def _list_adapters(obj: Raw) -> list[str]:
-    """The status also has the adapters that come from a config, after the model's own name."""
+    """Return the names of a service's LoRA adapters, from its spec or else its status.
+
+    The status also has the adapters that come from a config, after the model's own name.
+    """
     if own := _list_names(get_mapping(obj, "spec", "model", "lora"), "adapters"):
         return own
     prefix = names.qualify_model(ref_of(obj).namespace, "")

@@ -63,6 +63,9 @@ def require(refs: Iterable[Ref], reader: Reader, *, condition: str, path: str) -
 
 
 def _is_missing(ref: Ref, reader: Reader) -> bool:
-    """An input with a Gateway that was exported from a cluster is taken to have all of them."""
+    """Return whether an object is known to be missing.
+
+    An input with a Gateway that was exported from a cluster is taken to have all of them.
+    """
     exported = (obj for obj in reader.snapshot.list(GATEWAY) if uid_of(obj) or obj.get("status"))
     return presence.is_missing(ref, reader) or (ref.group_kind == GATEWAY and any(exported))

@@ -69,7 +69,11 @@ def iter_prefixes(route: Raw) -> Iterator[str]:
 
 
 def _find_prefix(service: Ref, route: Raw) -> str:
-    """A traffic group splits the requests to the model's path, but not those to a member's."""
+    """Return the path prefix at which KServe's route serves a service, or "".
+
+    A traffic group's shared path is preferred, because requests to a member's own path are not
+    split.
+    """
     roots = {prefix.removesuffix(_CHAT) for prefix in iter_prefixes(route)}
     if llm_services.GROUP_LABEL in labels_of(route):
         start = f"/{names.qualify_model(service.namespace, '')}"

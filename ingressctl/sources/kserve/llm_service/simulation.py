@@ -53,7 +53,10 @@ def simulate(obj: Raw, *, reader: Reader, now: datetime) -> Outcome:
 
 
 def _publish(obj: Raw, route: Raw | None, predicted: Prediction, reader: Reader) -> Outcome:
-    """If the route is unknown, so is what the model host does with it."""
+    """Simulate a service's publication at the model host, and add the input checks.
+
+    If KServe's route is unknown, so is the result, and nothing is returned.
+    """
     if not names.has_own_annotations(obj) or (predicted.error and route is None):
         return Outcome()
     outcome = model_host.publish(obj, route, reader)
@@ -62,7 +65,10 @@ def _publish(obj: Raw, route: Raw | None, predicted: Prediction, reader: Reader)
 
 
 def _check_names(obj: Raw, models: tuple[str, ...]) -> Iterator[Finding]:
-    """The model server answers to the names in the spec, unless its arguments set others."""
+    """Report published model names that the model server does not serve.
+
+    It serves the names in the spec, unless its arguments set others.
+    """
     ref, known = ref_of(obj), ", ".join(models)
     accepted = {*models, *(names.qualify_model(ref.namespace, model) for model in models)}
     with suppress(api.MembershipError):
@@ -88,7 +94,10 @@ def _predict_previous(obj: Raw, reader: Reader) -> Prediction | None:
 
 
 def _list_stored(obj: Raw, reader: Reader) -> dict[Ref, Raw]:
-    """A baseline of files drops the generated Services of an input, expecting new ones."""
+    """Return a service's stored routes and Services, including those of the previous snapshot.
+
+    A baseline of files drops the generated Services of an input, because it expects new ones.
+    """
     owner, previous = owner_of(obj), reader.snapshot.previous
     dropped = (child for child in (previous.owned(owner) if previous else ()) if not uid_of(child))
     owned = {ref_of(child): child for child in (*dropped, *reader.owned(owner))}
@@ -120,7 +129,10 @@ def _is_settled(ref: Ref, reader: Reader) -> bool:
 
 
 def _build_status(obj: Raw, result: Prediction) -> Raw | None:
-    """Pods are assumed to become ready. A cluster's conditions for them are kept."""
+    """Return the status that KServe would write, or None if it cannot be predicted.
+
+    Pods are assumed to become ready. A cluster's conditions for them are kept.
+    """
     if result.error and not result.failing:
         return None
     status = dict(obj.get("status") or {})

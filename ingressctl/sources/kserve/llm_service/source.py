@@ -43,7 +43,10 @@ RESOURCE = Resource(*LLM_INFERENCE_SERVICE, "llminferenceservices", ("v1alpha2",
 
 
 def _get_sample_request(obj: Raw, _: SimulationView) -> tuple[str, str]:
-    """The URL of a route with the user's own rules may be anything, so nothing is added to it."""
+    """Return the path and body of an example request.
+
+    A route with the user's own rules may have any URL, so nothing is appended to that.
+    """
     try:
         path = urlsplit(str(get_mapping(obj, "status").get("url") or "")).path
     except ValueError:

@@ -132,7 +132,7 @@ def add_stall(health: Health, pods: Iterable[Raw], reader: Reader, now: datetime
 
 
 def count_room(pods: Iterable[Raw], reader: Reader, now: datetime | None) -> tuple[int, str]:
-    """Return the pods that take up room, and the name of one that fails to terminate.
+    """Count the pods that use capacity, and return the name of one that fails to terminate.
 
     That one is not counted, so that nothing waits for it. A ResourceQuota does not count it either.
     """
@@ -183,14 +183,17 @@ def find_start_failure(pods: Iterable[Raw]) -> str:
 
 
 def count_placed(pods: Iterable[Raw]) -> int:
-    """Count the pods that take up room, including those that start or terminate."""
+    """Count the pods that use a node's capacity, including those that start or terminate."""
     statuses = (get_mapping(pod, "status") for pod in pods)
     running = (status for status in statuses if status.get("phase") not in ("Failed", "Succeeded"))
     return sum(map(_is_scheduled, running))
 
 
 def _is_scheduled(status: Raw) -> bool:
-    """A new pod has no condition until the scheduler has tried it."""
+    """Return whether a pod has been assigned to a node.
+
+    A new pod has no condition until the scheduler has tried it.
+    """
     scheduled = conditions.get_status(status, "PodScheduled")
     return scheduled == "True" or (not scheduled and status.get("phase") != "Pending")
 

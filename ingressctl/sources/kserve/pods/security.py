@@ -46,7 +46,10 @@ def _select_restrictions(server: Container) -> dict[str, Any]:
 
 
 def _run_prefetch_as_sidecar_user(spec: PodSpec) -> None:
-    """Only a modelcar's sidecar gets `uidModelcar`, but its init container reads the same files."""
+    """Run a modelcar's init container as the same user as its sidecar.
+
+    Only the sidecar gets `uidModelcar`, but both read the same files.
+    """
     for container in _list_modelcars(spec):
         sidecar = editing.find_named(spec["containers"], container["name"].replace("-init", ""))
         uid = ((sidecar or {}).get("securityContext") or {}).get("runAsUser")

@@ -60,7 +60,10 @@ def _has_served(scope: ServiceScope) -> bool:
 
 
 def _is_promotion(scope: ServiceScope, progress: Progress | None, stable: str) -> bool:
-    """A user may promote a canary before its last step. Files do not show how far it has got."""
+    """Return whether the stable model is the rollout's canary, which has been promoted.
+
+    A user may promote it before its last step. Files do not show how far it has got.
+    """
     if progress is None or progress.shortcut == "Unchecked":
         return False
     if not is_same_model(progress.model, stable):
@@ -92,7 +95,7 @@ def check(scope: ServiceScope, history: History, progress: Progress | None) -> I
 def report(
     scope: ServiceScope, history: History, progress: Progress | None, outcome: Outcome
 ) -> Outcome:
-    """Add that finding to an outcome, with its Event."""
+    """Add the finding for an unaccepted model to an outcome, with its Event."""
     for finding in check(scope, history, progress):
         outcome = warn(outcome, "RolloutBypassed", finding)
     return outcome

@@ -96,7 +96,10 @@ def _locate(scope: ServiceScope, name: str) -> ComparedBackend:
 
 
 def _is_own(scope: ServiceScope, service: Raw, name: str) -> bool:
-    """Any other Service of that name could lead the controller to an address of a user's choice."""
+    """Return whether a Service belongs to this InferenceService or revision.
+
+    Any other Service of that name could lead the controller to an address of a user's choice.
+    """
     if is_alias(service):
         return False
     if scope.is_standard:

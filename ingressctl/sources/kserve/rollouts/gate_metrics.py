@@ -194,7 +194,10 @@ def _wait_for_metrics(problem: str) -> Wait:
 
 
 def _add_stable_series(scope: ServiceScope, state: RolloutState) -> RolloutState:
-    """Before the first step, the stable version shows whether the gates can see anything."""
+    """Add the stable version's request metrics to the state.
+
+    Before the first step, they show whether the gates will have any data.
+    """
     plan, progress, stable = state.plan, state.progress, state.names["stable"]
     if plan.gates and progress.unreadable:
         state = replace(state, wait=_wait_for_metrics(progress.unreadable))
@@ -221,7 +224,10 @@ def _add_source(
 
 
 def _find_end_of_probes(ingress: Raw) -> datetime | None:
-    """After each change of a KIngress, the network layer probes its backends until it is Ready."""
+    """Return when the probes of a KIngress ended, or the far future if they still run.
+
+    After each change of a KIngress, the network layer probes its backends until it is Ready.
+    """
     if not ingresses.is_ready(ingress):
         return datetime.max.replace(tzinfo=UTC)
     ready = conditions.get_condition(get_mapping(ingress, "status"), "Ready")
@@ -229,7 +235,10 @@ def _find_end_of_probes(ingress: Raw) -> datetime | None:
 
 
 def _add_default_gate(plan: Plan) -> Plan:
-    """Keep a plan that limits errors from promoting a canary that rejects most requests."""
+    """Add a client-error gate to a plan that limits only server errors.
+
+    Without it, the plan would promote a canary that rejects most requests.
+    """
     gates = {gate.metric: gate for gate in plan.gates}
     if "error-rate" not in gates or "client-error-rate" in gates:
         return plan

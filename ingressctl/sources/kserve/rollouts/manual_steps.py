@@ -61,7 +61,10 @@ def decide(scope: ServiceScope, split: RolloutCapacity, step: Progress, before: 
 
 
 def _has_no_spare(split: RolloutCapacity, size: Size | None) -> bool:
-    """Traffic that must return to a version without room gets there with one pod less."""
+    """Return whether traffic must return to a stable version that has no room for more pods.
+
+    The service then runs with one pod less during the move.
+    """
     if not split.is_returning:
         return False
     if size and size.exchange == _NO_SPARE:

@@ -118,7 +118,7 @@ def hash_spec(scope: ServiceScope, canary: str) -> str:
 
 
 def hash_predictor(scope: ServiceScope) -> str:
-    """Hash the same for a Standard-mode predictor."""
+    """Hash a Standard-mode predictor's whole spec and its runtime."""
     return _hash([scope.get_component_spec("predictor"), find_runtime(scope)])
 
 

@@ -74,7 +74,10 @@ def _read_plan(scope: ServiceScope) -> Plan | None:
 
 
 def _read_edits(scope: ServiceScope, plan: Plan, canary: str) -> Edits:
-    """If the plan has only just got `maxSurge: 0`, a new model of the owner's may be waiting."""
+    """Return the stored record of the owner's edits, or start one.
+
+    If the plan has only just got `maxSurge: 0`, a new model of the owner's may be waiting.
+    """
     stored, models = storage.read(scope)
     if stored and stored.edits:
         return stored.edits

@@ -123,7 +123,10 @@ def apply_share(progress: Progress, result: Sizing) -> Progress:
 def add_size(
     scope: ServiceScope, state: RolloutState, progress: Progress, result: Sizing
 ) -> RolloutState:
-    """Complete a state that was observed at the limited share with the step's own weight."""
+    """Add the sizes, their wait and the step's own weight to the state.
+
+    The state was observed at the share that the pods can carry, which may be lower.
+    """
     edits = outage_consent.record(scope, progress, result)
     sized = replace(state.progress, weight=progress.weight, size=result.size, edits=edits)
     is_reverted = outage_consent.is_reverted(scope, progress, result)
@@ -144,7 +147,10 @@ def add_size(
 
 
 def _add_last_pod(state: RolloutState, result: Sizing) -> RolloutState:
-    """A version that the rollout has stopped is not down, and no wait for its pods applies."""
+    """Adjust the state for the exchange of a service's only pod.
+
+    A version that the rollout has stopped is not down, and no wait for its pods applies.
+    """
     progress, size = state.progress, result.size
     if size and (size.is_stable_stopped or size.is_stable_restarting):
         state = replace(state, is_stable_down=False)

@@ -15,7 +15,7 @@ from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
 
 
 def build(obj: Raw, reader: Reader) -> ServiceScope | None:
-    """Return None if the service is malformed or the configuration invalid."""
+    """Build a service's scope, or return None if it or the configuration is invalid."""
     try:
         service, config = views.read(obj, reader), configuration.load(reader)
         mode = deployment_modes.resolve(service, config, reader)

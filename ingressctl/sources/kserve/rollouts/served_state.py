@@ -54,7 +54,11 @@ def update(obj: Raw, progress: Progress, reader: Reader) -> Progress:
 
 
 def _has_unknown_shares(scope: ServiceScope, component: str) -> bool:
-    """The controller may have edited the KIngress of a frozen Route, which a user need not see."""
+    """Return whether a pinned Route is frozen and its KIngress cannot be read.
+
+    The controller may have edited the shares in that KIngress, which a user may lack the permission
+    to read.
+    """
     _, route = revisions.read_objects(scope, component)
     is_edited = route_pins.is_pinned(route) and frozen_routes.is_frozen(route)
     return is_edited and not frozen_routes.read_ingress(scope, route)

@@ -65,7 +65,10 @@ def _annotate(parent: Raw, progress: Progress | None, record: ModelRecord | None
 
 
 def build_copy(progress: Progress) -> Progress:
-    """Keep the position and the verdict. A time, a count or an observation would cost a write."""
+    """Return the part of a progress that is copied to the Service: the step and the verdict.
+
+    Times, counts and observations are left out, because each change of them would cost a write.
+    """
     is_running = progress.phase == "Progressing"
     is_comparing = is_running and progress.needs_comparison
     return Progress(
@@ -80,7 +83,10 @@ def _get_kind(scope: ServiceScope) -> Kind:
 
 
 def _is_kept(scope: ServiceScope) -> bool:
-    """A copy that is not updated would be worse than none."""
+    """Return whether the copy of the rollout state on the Service is kept up to date.
+
+    A copy that is not updated would be worse than none.
+    """
     reader = scope.reader
     is_managed = "workloads" in reader.settings.write
     return is_managed and reader.is_enabled(Switch.SYNC_SERVICE_METADATA)

@@ -74,7 +74,7 @@ def list_followers(service: InferenceService, canary: str) -> list[str]:
 
 
 def wait_for_follower(name: str, shortage: Shortage | None = None) -> Wait:
-    """Return the wait for one of those components."""
+    """Return the wait for a transformer or explainer that is released with the canary."""
     subject = f"the new {name}, which is released together with the model"
     return Wait(Reason.COMPONENT, f"{subject}: {shortage}" if shortage else subject)
 

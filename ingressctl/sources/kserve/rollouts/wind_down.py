@@ -66,7 +66,7 @@ def release_revisions(
 
 
 def _is_canary_in_the_way(scope: ServiceScope) -> bool:
-    """Return whether the spec has a canary at 0%, while the stable revision lacks room."""
+    """Return whether the spec has a canary at 0%, while the stable revision lacks capacity."""
     service = scope.service
     if service.spec.predictor.canaryTrafficPercent != 0 or service.stopped:
         return False

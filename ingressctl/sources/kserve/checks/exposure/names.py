@@ -35,7 +35,10 @@ def check(context: KServeContext) -> Iterator[Finding]:
 
 
 def _resolve_mode(obj: Raw, context: KServeContext) -> str:
-    """An object that fails to reconcile may have no mode in its status."""
+    """Return an object's deployment mode, from its status, annotations or the default.
+
+    An object that fails to reconcile may have no mode in its status.
+    """
     deploy = context.reader.config(context.settings.config_namespace, configuration.NAME, "deploy")
     stored = (obj.get("status") or {}).get("deploymentMode")
     return modes.resolve(stored, annotations_of(obj), {"deploy": deploy} if deploy else {})

@@ -98,7 +98,10 @@ def _check_labels(service: InferenceService, mode: str, reader: Reader) -> Itera
 def _has_effective_label(
     component: str, labels: Mapping[str, str], mode: str, reader: Reader
 ) -> bool:
-    """Any component can be private in Knative mode, but only the explainer in Standard mode."""
+    """Return whether a component's own labels make it private.
+
+    Any component can be private in Knative mode, but only the explainer in Standard mode.
+    """
     if mode == "Knative":
         return labels.get(KNATIVE_VISIBILITY) == CLUSTER_LOCAL
     is_closed = component == "explainer" and reader.is_enabled(Switch.CLOSE_UNPROTECTED_HOSTS)

@@ -53,7 +53,10 @@ def _check_requests(
 def _check_content(
     service: InferenceService, spec: Compare, ref: Ref, config_map: Raw
 ) -> Iterator[Finding]:
-    """The comparison rules are imported here, so that only an input with a gate pays for them."""
+    """Check that the ConfigMap's requests can be parsed, and that it is small enough.
+
+    The comparison rules are imported here, so that only an input with a gate pays for them.
+    """
     from ingressctl.api.comparison.requests import RequestError  # noqa: PLC0415
     from ingressctl.api.kserve import comparison_gate  # noqa: PLC0415
 
@@ -66,7 +69,10 @@ def _check_content(
 
 
 def _check_size(service: InferenceService, ref: Ref, config_map: Raw) -> Iterator[Finding]:
-    """Client-side apply also stores the whole manifest in an annotation."""
+    """Report a ConfigMap that is too large for the API server, or for client-side apply.
+
+    Client-side apply also stores the whole manifest in an annotation.
+    """
     data, binary = get_mapping(config_map, "data"), get_mapping(config_map, "binaryData")
     size = sum(len(str(text).encode()) for text in data.values())
     size += sum(len(base64.b64decode(text)) for text in binary.values())

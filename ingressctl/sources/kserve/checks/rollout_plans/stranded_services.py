@@ -109,7 +109,10 @@ def _list_parts(namespace: str, context: KServeContext) -> set[str]:
 
 
 def _suggest_release(service: InferenceService, component: str) -> str:
-    """Removing the field promotes the latest ready revision, which may be a rejected one."""
+    """Return the commands that safely remove a leftover `canaryTrafficPercent`.
+
+    Removing the field promotes the latest ready revision, which may be a rejected one.
+    """
     patch = json.dumps({"spec": {component: {PERCENT_FIELD: None}}}, separators=(",", ":"))
     namespace = ("-n", service.namespace)
     release = shlex.join(

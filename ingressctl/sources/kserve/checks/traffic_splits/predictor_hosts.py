@@ -47,7 +47,10 @@ def check(context: KServeContext) -> Iterator[Finding]:
 
 
 def _suggest_host(call: Call, service: InferenceService, context: KServeContext) -> str:
-    """Keep a caller of the alias there, or it would stop reaching the canaries."""
+    """Return the host that a caller should use.
+
+    A caller of the alias keeps it, or it would stop reaching the canaries.
+    """
     found = backends.identify_call(call, context.reader)
     if found and found.role == "alias":
         return f"{found.service}.{found.owner.namespace}"
@@ -62,7 +65,10 @@ def _may_have_sidecar(service: InferenceService, component: str, context: KServe
 
 
 def _is_bare_gateway_host(call: Call, context: KServeContext) -> bool:
-    """DNS completes a bare name, but the Host header stays bare, and no route has that."""
+    """Return whether a call uses a name without a namespace for a host that a gateway routes.
+
+    DNS completes such a name, but the Host header stays as it is, and matches no route.
+    """
     if call.target is None or "." in call.host:
         return False
     if context.snapshot.get(Ref(*KNATIVE_SERVICE, *call.target[2:])) or _is_alias(call, context):

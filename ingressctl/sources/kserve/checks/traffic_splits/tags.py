@@ -28,7 +28,11 @@ def check(context: KServeContext) -> Iterator[Finding]:
 
 
 def _check_transformer(service: InferenceService, context: KServeContext) -> Iterator[Finding]:
-    """The gateway refuses such a request and names the tag's host, so nothing is hidden."""
+    """Report a transformer that does not forward the tag header to the predictor.
+
+    By default this is only a note, because the gateway refuses such a request and names the tag's
+    host.
+    """
     mode, reader = context.get_mode(service), context.reader
     has_canary = service.canaries or service.spec.predictor.canaryTrafficPercent is not None
     if service.spec.transformer is None or not (mode and has_canary):

@@ -185,7 +185,10 @@ def _list_protocols(service: InferenceService, context: KServeContext) -> list[s
 
 
 def _check_call_version(caller: _Pod, served: list[str]) -> Iterator[Finding]:
-    """KServe's SDK calls the predictor with v1, unless an argument selects another protocol."""
+    """Report a caller whose protocol version the predictor's runtime does not serve.
+
+    KServe's SDK calls the predictor with v1, unless an argument selects another protocol.
+    """
     container = caller.containers[0]
     written = _get_call_protocol(container)
     protocol = written or "v1"

@@ -107,7 +107,10 @@ def _to_finding(ref: Ref, error: FieldError) -> Finding:
 
 
 def _check_knative_annotations(ref: Ref, scaled: _Scaled, or_knative: str) -> Iterator[Finding]:
-    """Many manifests keep Knative's tuning in Standard mode, so only lost bounds are warnings."""
+    """Report Knative's autoscaling annotations in Standard mode, where they have no effect.
+
+    Many manifests keep them, so only lost replica bounds are warnings.
+    """
     for key in scaled.annotations:
         if key.startswith(autoscaling.PREFIX):
             field = _FIELDS.get(autoscaling_hints.find_name(key))

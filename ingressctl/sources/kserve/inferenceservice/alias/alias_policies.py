@@ -104,7 +104,11 @@ def _describe(policy: Ref) -> str:
 def _read_pods(
     service: InferenceService, component: str, spec: Component, name: str, reader: Reader
 ) -> PodMetadata:
-    """Only the stored template has the runtime's metadata. The spec's is about to replace it."""
+    """Return the labels and annotations that a component's pods will have.
+
+    Only the stored template has those of the runtime. The spec's take precedence, because they are
+    about to be applied.
+    """
     stored = reader.get_manifest(Ref(*DEPLOYMENT, service.namespace, name)) or {}
     template = get_mapping(stored, "spec", "template")
     own = {"app": f"isvc.{name}", "component": component, SERVICE_LABEL: service.name}
@@ -159,7 +163,7 @@ def _evaluate_path(
 def _iter_istio_policies(
     service: InferenceService, gateway: LocalGateway, hosts: Sequence[str], reader: Reader
 ) -> Iterator[Ref]:
-    """Yield Istio's policies that may tell calls through the alias from direct ones."""
+    """Yield Istio's policies that may treat calls through the alias unlike direct ones."""
     roots = mesh_proxies.list_root_namespaces(reader)
     proxy, port = _read_proxy(gateway, reader)
     home, _, name = gateway.name.rpartition("/")

@@ -104,7 +104,7 @@ def get_route_name(service: InferenceService) -> str:
 
 
 def get_mesh_route_name(service: InferenceService, *, has_alias: bool) -> str:
-    """Return the name of the mesh's route, which gives way to that of the alias."""
+    """Return the name of the mesh's route, which gets a suffix if the alias has the plain name."""
     return f"{get_route_name(service)}-mesh" if has_alias else get_route_name(service)
 
 
@@ -375,7 +375,10 @@ def _check_controller(service: InferenceService, reader: Reader) -> Obstacle | N
 
 
 def _has_mesh_route(service: InferenceService, reader: Reader) -> bool:
-    """The route does no harm without a proxy, so an owner may ask for it where none is known."""
+    """Return whether a service gets a mesh route that splits calls to its predictor.
+
+    The route does no harm without a sidecar, so an owner may request it where none is known.
+    """
     if not (service.knows_canaries or is_requested(service)):
         return False
     if _check_controller(service, reader) or check_mesh(service, reader):

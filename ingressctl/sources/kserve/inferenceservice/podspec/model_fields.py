@@ -71,7 +71,10 @@ def _select_fields(part: Raw) -> Any:
 
 
 def drop_empty(value: Any) -> Any:
-    """KServe's webhook adds some empty fields to a manifest, and removes others."""
+    """Remove empty fields recursively.
+
+    KServe's webhook adds some empty fields to a manifest, and removes others.
+    """
     if isinstance(value, Mapping):
         return {key: kept for key, item in value.items() if (kept := drop_empty(item))}
     if isinstance(value, list | tuple):

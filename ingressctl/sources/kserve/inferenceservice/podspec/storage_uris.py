@@ -69,7 +69,10 @@ def check(scope: ServiceScope, result: ComponentsResult, component: str, raw: Ra
 
 
 def _check_claim(scope: ServiceScope, component: str, uri: str) -> None:
-    """A controller that writes only routes leaves this error to the owner of the pods."""
+    """Raise ComponentError for an invalid `pvc://` URI.
+
+    A controller that writes only routes leaves this error to the owner of the pods.
+    """
     if not scope.assumes_ready and "workloads" not in scope.reader.settings.write:
         return
     try:

@@ -118,7 +118,10 @@ def _list_closing(context: RoutingContext, split: InClusterRouting) -> frozenset
 
 
 def _should_wait_for_predictor(context: RoutingContext) -> bool:
-    """A renamed predictor gets no traffic until it is ready, but weights must always change."""
+    """Return whether the in-cluster routes must wait for the predictor to be ready.
+
+    A renamed predictor gets no traffic until then, but a change of weights must never wait.
+    """
     return not (
         context.service.knows_canaries
         or context.draft.former
@@ -148,7 +151,10 @@ def _build_mesh_groups(context: RoutingContext) -> Iterator[HostGroup]:
 
 
 def _exempt_routed(rule: Rule, context: RoutingContext) -> tuple[Rule, ...]:
-    """The second hop and a rollout's comparison have chosen a backend, and may have a sidecar."""
+    """Return a rule that lets already routed requests bypass the mesh's split.
+
+    The second hop and a rollout's comparison have chosen their backend, and may have a sidecar.
+    """
     if not (context.forwarding or rollouts.read_compare(context.service.raw)):
         return ()
     matches = (Match(headers=(ROUTED,)),)

@@ -80,7 +80,10 @@ def select_route(context: RoutingContext) -> Selection:
 
 
 def _select_own_route(whole: RoutingContext) -> Selection:
-    """An unready service keeps its stored route, where that is safe."""
+    """Build the service's own route, or keep the stored one.
+
+    An unready service keeps its stored route, where that is safe.
+    """
     wait = _find_wait(whole)
     if whole.ingress.disableIstioVirtualHost:
         return Selection(whole, wait)
@@ -177,7 +180,10 @@ def _find_visibility_change(
 
 
 def _must_move_to_hop(context: RoutingContext) -> bool:
-    """A stored route that bypasses the hop of a protected service would be deleted."""
+    """Return whether a protected service's stored route bypasses the second hop.
+
+    Such a route would be deleted, so it must be rebuilt.
+    """
     return context.forwarding is not None and context.forwarding.is_bypassed()
 
 
@@ -199,7 +205,10 @@ def _is_local(context: RoutingContext, host: str) -> bool:
 
 
 def _is_labeled_private(context: RoutingContext) -> bool:
-    """The entry component's label counts at once, before Knative has reported its new URL."""
+    """Return whether a label makes the service private.
+
+    The entry component's label counts at once, before Knative has reported its new URL.
+    """
     service, reader = context.service, context.reader
     is_labeled = visibility.has_local_label(service, "Knative", reader)
     return is_labeled or cluster_local.is_enforced(service.raw, reader)

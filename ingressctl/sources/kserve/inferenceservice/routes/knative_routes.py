@@ -251,7 +251,10 @@ def _list_shared_hosts(context: RoutingContext) -> tuple[Host, ...]:
 
 
 def _list_inherited_hosts(context: RoutingContext, host: str) -> tuple[Host, ...]:
-    """KServe keeps predictor.name in the service's host, and may drop a `-default` from it."""
+    """Return the hosts from KServe's naming that the service must keep serving.
+
+    KServe keeps predictor.name in the service's host, and may drop a `-default` from it.
+    """
     kserve = component_hosts.derive_kserve_host(context.service, context.draft.get_component_url)
     if kserve in ("", host):
         return ()
@@ -348,7 +351,11 @@ def _select_local_gateway(context: RoutingContext, component: str) -> External:
 
 
 def _select_timeout(context: RoutingContext) -> str:
-    """The revision enforces the component's timeout, so an HTTPRoute must lift the gateway's."""
+    """Return the timeout of the service's route.
+
+    The revision enforces the component's timeout, so an HTTPRoute must disable the gateway's
+    default.
+    """
     is_allowed = gateways.allows_default_timeout(context.ingress, context.traits)
     return NO_TIMEOUT if context.traits.route_api == "HTTPRoute" and is_allowed else ""
 

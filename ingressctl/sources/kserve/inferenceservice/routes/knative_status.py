@@ -50,7 +50,10 @@ def report(selection: Selection) -> RoutingResult:
 def _report_invalid_path(
     result: RoutingResult, text: str, context: RoutingContext
 ) -> RoutingResult:
-    """KServe only logs the error; a switch reports it."""
+    """Report an invalid `pathTemplate` in IngressReady and as a finding, if the switch is on.
+
+    KServe only logs the error.
+    """
     if not context.reader.is_enabled(Switch.VALIDATE_PATH_TEMPLATE):
         return result
     context.draft.conditions.set("IngressReady", "False", "PathTemplateInvalid", text)
@@ -73,7 +76,10 @@ def _select_internal_host(context: RoutingContext) -> str:
 
 
 def _get_published_host(context: RoutingContext) -> str:
-    """A service that waits keeps its address, because a new one may not answer."""
+    """Return the host in `status.address`, or else the service's in-cluster host.
+
+    A service that waits keeps its address, because a new one may not answer.
+    """
     published = get_mapping(context.draft.fields, "address").get("url")
     return urlsplit(str(published or "")).hostname or _select_internal_host(context)
 

@@ -197,7 +197,10 @@ def _judge(context: RoutingContext, desired: dict[str, Route], unready: list[str
 
 
 def _ask_gateway(context: RoutingContext, name: str, route: Route) -> Readiness:
-    """KServe puts the route's title first. A message about a Gateway's hosts stands alone."""
+    """Return a route's readiness, with the component's title in front of the message.
+
+    KServe words it so. A message about a Gateway's listeners gets no title.
+    """
     verdict = context.check_readiness(route)
     if verdict.ready or verdict.wait is GatewayWait.LISTENER:
         return verdict
@@ -205,7 +208,10 @@ def _ask_gateway(context: RoutingContext, name: str, route: Route) -> Readiness:
 
 
 def _judge_stored_route(context: RoutingContext, name: str) -> Readiness:
-    """KServe counts the stored route of an unready component as serving, if it is accepted."""
+    """Return the readiness of an unready component's stored route.
+
+    KServe counts that route as serving if the gateway has accepted it.
+    """
     ref = context.service.ref._replace(name=_get_route_name(context, name))
     kinds = context.reader.providers[context.provider].kinds[:1]
     if all(context.reader.get(Ref(*kind, ref.namespace, ref.name)) is None for kind in kinds):

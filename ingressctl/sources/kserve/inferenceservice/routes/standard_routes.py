@@ -87,7 +87,10 @@ def build_component_route(context: RoutingContext, component: str) -> Route:
 
 
 def _list_inherited_hosts(context: RoutingContext, component: str) -> tuple[Host, ...]:
-    """KServe's Ingress includes predictor.name in the component's host."""
+    """Return the component's host from KServe's naming, if it must keep being served.
+
+    KServe's Ingress includes predictor.name in the component's host.
+    """
     service, reader = context.service, context.reader
     if (named := service.object_name(component)) == _get_template_name(context, component):
         return ()
@@ -212,7 +215,7 @@ def _build_rule(
     matches: tuple[Match, ...],
     port: int | None = None,
 ) -> Rule:
-    """Without a `port`, the rule leads to the main port of the component's Service."""
+    """Build a rule that forwards to a component's Service, by default to its main port."""
     service = context.service
     target = Service(service.namespace, context.get_backend_name(component))
     if port is None:
@@ -234,7 +237,10 @@ def _build_rule(
 
 
 def _limits_only_start(context: RoutingContext, component: str) -> bool:
-    """Only the explicit timeout of a service without models may cut a streamed response."""
+    """Return whether a timeout applies only until the response starts.
+
+    Only the explicit timeout of a service without models may cut a streamed response.
+    """
     is_default = dict(context.service.components)[component].timeout is None
     is_able = context.traits.has_start_timeout or context.forwarding is not None
     return is_able and (is_default or context.stream_timeout is not None)

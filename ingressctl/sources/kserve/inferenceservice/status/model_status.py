@@ -65,7 +65,10 @@ def _can_see_pods(scope: ServiceScope) -> bool:
 
 
 def _is_updating(scope: ServiceScope, work: Workload) -> bool:
-    """Otherwise a crashing pod beside ready ones does not mean that the model cannot be loaded."""
+    """Return whether a Standard-mode Deployment still has pods of an earlier template.
+
+    Otherwise a crashing pod beside ready ones does not mean that the model cannot be loaded.
+    """
     deployment = scope.get_deployment(work.name) if scope.is_standard else {}
     return workload_progress.count_old_pods(deployment) > 0
 

@@ -132,7 +132,7 @@ def _is_read(step: TaggedStep, reader: Reader) -> bool:
 def _build_rules(
     rule: Rule, steps: list[TaggedStep], lost: list[TaggedStep], provider: str, reader: Reader
 ) -> Iterator[Rule]:
-    """Let those tags pass that only their version can answer, and refuse all others."""
+    """Yield rules that forward the tags which reach their version, and refuse all others."""
     header = steps[0].header
     known = dict.fromkeys(tag for step in steps for tag in _list_hosts(step.service, reader))
     # A step without a canary ignores the tags that are meant for another one.

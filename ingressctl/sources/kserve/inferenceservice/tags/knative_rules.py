@@ -103,7 +103,10 @@ def _build_revision_rules(rule: Rule, component: str, context: RoutingContext) -
 
 
 def _build_sole_version_rules(rule: Rule, component: str, context: RoutingContext) -> list[Rule]:
-    """Let the tag of the revision with all traffic pass a component that drops the header."""
+    """Build rules that accept the tag of the revision with all traffic.
+
+    That tag reaches its revision even through a component that drops the header.
+    """
     sole = sole_version.list_knative_tags(context.service, context.draft.fields)
     own = {item.tag: item for item in _build_revision_rules(rule, component, context)}
     private = private_hosts.list_private_tags(context.service.raw, "predictor", context.reader)
@@ -112,7 +115,10 @@ def _build_sole_version_rules(rule: Rule, component: str, context: RoutingContex
 
 
 def _build_forwarding_rules(rule: Rule, context: RoutingContext) -> Iterator[Rule]:
-    """A tag selects the transformer's revision too, if that has a canary of its own."""
+    """Yield a rule for each tag that the transformer forwards to the predictor.
+
+    A tag selects the transformer's revision too, if that has a canary of its own.
+    """
     if not isinstance(context.tag_callers.gateway, LocalGateway):
         return
     targets = list_items(_get_status("transformer", context), "traffic")

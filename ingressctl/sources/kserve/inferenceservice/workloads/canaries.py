@@ -148,7 +148,10 @@ def complete_scale(scale: Scale, service: InferenceService, share: int) -> Scale
 
 
 def add_maximum(scale: Scale, service: InferenceService) -> Scale:
-    """A component without `maxReplicas` would otherwise stay at the minimum that it is given."""
+    """Add the service's maximum to a size that has no cap.
+
+    A component without `maxReplicas` would otherwise stay at the minimum that it is given.
+    """
     return scale if scale.is_capped else Scale(max(scale.pods, 1), maximum=read_bounds(service)[1])
 
 
@@ -159,7 +162,10 @@ def read_bounds(service: InferenceService) -> tuple[int, int]:
 
 
 def is_fixed(service: InferenceService, share: int) -> bool:
-    """Memory does not fall with a share, so it would size a canary for the whole service."""
+    """Return whether a canary gets a fixed size, because its only scaling metric is memory.
+
+    Memory does not fall with the share, so the autoscaler would size the canary for all traffic.
+    """
     return share < FULL_PERCENT and list_metrics(service) == {"memory"}
 
 

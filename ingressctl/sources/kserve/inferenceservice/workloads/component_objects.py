@@ -251,13 +251,13 @@ def _add_shutdown_defaults(scope: ServiceScope, work: Workload, body: Raw) -> Ra
 
 
 def _avoid_restart(workload: Raw, scope: ServiceScope) -> Raw:
-    """Keep what the stored template has where a change would replace the pods for nothing."""
+    """Keep the stored template's route metadata and image names, to avoid a needless restart."""
     workload = template_metadata.keep_stored(workload, scope.service.raw, scope.reader)
     return image_names.keep_short_names(workload, scope)
 
 
 def _is_stopped(work: Workload) -> bool:
-    """Check the merged annotations, so that a single component can be stopped."""
+    """Return whether a component is stopped, by its own or by the service's annotation."""
     return work.service.can_stop and work.annotations.get(STOP_ANNOTATION, "").lower() == "true"
 
 

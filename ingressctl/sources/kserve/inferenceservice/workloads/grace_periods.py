@@ -55,7 +55,10 @@ def is_running(desired: Raw, stored: Raw) -> bool:
 
 
 def _compute_period(pod: Raw, timeout: int) -> int:
-    """Requests may arrive until the hooks have ended."""
+    """Return the grace period: the request timeout plus the longest preStop hook.
+
+    Requests may arrive until the hooks have ended.
+    """
     hooks = filter(None, _list_hooks(pod).values())
     sleeps = (get_mapping(hook, "sleep").get("seconds") for hook in hooks)
     delays = (seconds if isinstance(seconds, int) else _HOOK_SECONDS for seconds in sleeps)

@@ -134,7 +134,7 @@ def _update_removed_canaries(scope: ServiceScope, result: ComponentsResult, now:
 
 
 def _make_room(scope: ServiceScope, result: ComponentsResult, canary: Canary, now: datetime) -> int:
-    """Return a promoted canary's weight, which falls if the predictor needs its room."""
+    """Return a promoted canary's weight, which falls if the predictor needs its capacity."""
     # The timer runs only for objects that have left the spec.
     is_listed = any(item.predictor == canary.predictor for item in scope.service.canaries)
     is_late = is_listed or used_backends.has_timed_out(scope, now)
@@ -316,7 +316,10 @@ def _has_enough_pods(scope: ServiceScope, result: ComponentsResult, now: datetim
 
 
 def _stays_at_zero(scope: ServiceScope, result: ComponentsResult) -> bool:
-    """A predictor that a rollout has stopped is about to start again, unless it stays stopped."""
+    """Return whether the predictor is scaled to zero and will stay so.
+
+    One that a rollout has stopped starts again, unless its desired size is zero too.
+    """
     name = scope.service.object_name("predictor")
     if scaling.get_min_replicas(scope.get_deployment(name)) != 0:
         return False

@@ -48,7 +48,7 @@ def override(obj: Raw, traffic: Mapping[str, list[Target]]) -> Raw:
 
 
 def get_override(service: InferenceService, component: str) -> list[Target]:
-    """Return those targets, or none."""
+    """Return the traffic targets that a rollout dictates for a component, or []."""
     return [dict(item) for item in list_items(service.raw.get(_OVERRIDES), component)]
 
 

@@ -85,7 +85,10 @@ def _may_run_old_model(scope: ServiceScope, canary: Canary, work: Workload, now:
 
 
 def _is_status_behind(scope: ServiceScope, canary: Canary) -> bool:
-    """Compare KServe's status with the stored spec, because KServe knows no rollout plans."""
+    """Return whether KServe's status lags behind a canary's weight in the stored spec.
+
+    The stored spec counts, because KServe knows no rollout plans.
+    """
     stored, name = scope.reader.get(scope.service.ref) or {}, canary.predictor.name
     statuses = list_items(stored.get("status"), "canaryStatuses")
     reported = {item.get("name"): item.get("trafficPercent") or 0 for item in statuses}

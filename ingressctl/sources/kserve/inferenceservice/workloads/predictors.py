@@ -126,7 +126,7 @@ def _limit_weights_during_updates(
 
 
 def _keep_former_predictor(scope: ServiceScope, result: ComponentsResult, now: datetime) -> None:
-    """After a rename, record the previous predictor if it must serve until the new one can."""
+    """Record a renamed predictor's previous name, if it must serve until the new one can."""
     if kserve_backends.is_enabled(scope):
         scope.draft.former = kserve_backends.find_former_predictor(scope)
     else:

@@ -243,7 +243,10 @@ def _with_canary(service: InferenceService) -> InferenceService:
 
 
 def _suggest_providers() -> str:
-    """A provider that splits only public requests would leave the same problem."""
+    """Return the advice to use a provider that splits in-cluster calls.
+
+    A provider that splits only public requests would leave the same problem.
+    """
     return suggest_providers(lambda provider: bool(get_traits(provider).in_cluster_split))
 
 
@@ -320,7 +323,10 @@ def has_proxy(service: InferenceService, caller: Call | None, reader: Reader) ->
 def _is_mesh_route_refused(
     service: InferenceService, split: InClusterRouting, reader: Reader
 ) -> bool:
-    """An outdated status does not count, or every weight change would resize the predictor."""
+    """Return whether the service's stored mesh route is reported as rejected.
+
+    An outdated status does not count, or every weight change would resize the predictor.
+    """
     name = service.object_name("predictor")
     host = Host(domain_templates.format_internal_host(service, name, reader), reach="local")
     entry = replace(MESH, port=service_ports.COMMON_PORT)

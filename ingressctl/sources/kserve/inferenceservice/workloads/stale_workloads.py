@@ -70,7 +70,7 @@ def _can_prune(obj: Raw, scope: ServiceScope) -> bool:
 
 
 def _can_prune_autoscaler(obj: Raw, desired: Collection[Ref], scope: ServiceScope) -> bool:
-    """Check the switches for pruning autoscalers. Other kinds always pass.
+    """Return whether the switches allow deleting a stale autoscaler. Other kinds always pass.
 
     KServe leaves a removed canary's autoscaler behind. After a class change it also leaves the old
     autoscaler, unless that is an HPA that no ScaledObject replaces.

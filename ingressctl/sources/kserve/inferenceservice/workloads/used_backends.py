@@ -127,9 +127,10 @@ def _select_used(
 
 
 def _can_wait(scope: ServiceScope, caller: _RunningCaller) -> bool:
-    """Return whether to wait on for an update that may need the stale pods' room, or never end.
+    """Return whether to keep waiting for an update that may lack capacity, or never end.
 
-    A graph that is not known to have called the service counts only until its update has failed.
+    The stale pods may be what takes that capacity. A graph that is not known to have called the
+    service counts only until its update has failed.
     """
     if not caller.is_declared and any(map(workload_progress.has_failed, caller.objects)):
         return False
@@ -138,7 +139,7 @@ def _can_wait(scope: ServiceScope, caller: _RunningCaller) -> bool:
 
 
 def lacks_room(scope: ServiceScope, workloads: Iterable[Raw]) -> bool:
-    """Return whether a quota or the nodes have no room for a pod of these workloads."""
+    """Return whether a quota or the nodes have no capacity for a pod of these workloads."""
     for workload in workloads:
         name = ref_of(workload).name
         labels = (

@@ -29,11 +29,14 @@ class DeploymentAdapter:
         self._scope, self._build = scope, build
 
     def decide(self, plan: Plan, canary: str, history: History) -> tuple[Progress, History]:
-        """The history needs nothing that only the pods can tell."""
+        """Decide the canary's progress.
+
+        The history is returned unchanged, since the pods add nothing to it.
+        """
         return decision.decide_canary(self._scope, plan, canary, history), history
 
     def size(self, progress: Progress, stored: Progress | None) -> tuple[Progress, Sizing]:
-        """The Deployments take their sizes from the draft."""
+        """Decide the sizes, and store them in the draft, from which Deployments are built."""
         sizing = sizes.decide(self._scope, progress, stored)
         sizes.apply(self._scope, progress, sizing)
         return replace(progress, fixed_pods=sizes.count_fixed_pods(self._scope, progress)), sizing
@@ -41,13 +44,16 @@ class DeploymentAdapter:
     def route(
         self, plan: Plan, progress: Progress, _sizing: Sizing
     ) -> tuple[Outcome, RolloutState]:
-        """The share replaces the canary's `trafficPercent`."""
+        """Build the service with the share in place of `trafficPercent`, and observe its pods."""
         scope = target.apply_weight(self._scope, progress)
         outcome = self._build(scope)
         return outcome, observation.observe(scope, plan, progress, outcome)
 
     def complete(self, outcome: Outcome, state: RolloutState, _sizing: Sizing) -> Outcome:
-        """A blocked rollout moves no traffic, so it has no model to hand over."""
+        """Add the rollout's state to the outcome, and keep a demoted predictor.
+
+        A blocked rollout moves no traffic, so it has no predictor to keep.
+        """
         if not obstacles.check_transformer(self._scope):
             outcome = _keep_demoted_predictor(self._scope, state, outcome)
         return replace(outcome, rollout=state)

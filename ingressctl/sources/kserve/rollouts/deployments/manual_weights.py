@@ -117,7 +117,10 @@ def _has_outdated_predictor(scope: ServiceScope, build: Build) -> bool:
 
 
 def _can_size(scope: ServiceScope, stored: Progress | None) -> bool:
-    """A promotion and the exchange of an only pod have their own order."""
+    """Return whether canaries may be resized.
+
+    Promotions and the exchange of a service's only pod set their own sizes.
+    """
     service, size = scope.service, stored.size if stored else None
     if not (scope.is_standard and canaries.is_sized(service, scope.reader)) or service.stopped:
         return False
@@ -180,14 +183,17 @@ def _size(
 
 
 def _is_adopted(split: RolloutCapacity, before: Size | None, sizing: Sizing) -> bool:
-    """An upgrade or a takeover lowers no share, unless the canary lacks room or loses a pod."""
+    """Return whether to keep a share that was served before sizing began.
+
+    An upgrade or a takeover lowers no share, unless the canary lacks room or loses a pod.
+    """
     if sizing.share >= min(split.served, split.weight) or split.canary.shortage:
         return False
     return before is None or (before.is_adopted and split.canary.ready >= before.ready)
 
 
 def _hold_rising(members: Sequence[_Member], needed: int) -> Sequence[_Member]:
-    """While one canary's share falls, another's rises only as far as it has pods already."""
+    """Limit rising weights to what each canary's pods can carry, while another's share falls."""
     if needed == 1 or all(item.served <= item.weight for item in members):
         return members
     limits = (max(item.served, _count_carried(item, needed)) for item in members)
@@ -220,7 +226,11 @@ def _decide(
 
 
 def _must_keep_predictor(scope: ServiceScope, split: RolloutCapacity) -> bool:
-    """Callers move only while the service is ready, so they cannot wait for it to grow back."""
+    """Return whether the predictor must keep its size, because callers bypass the split.
+
+    Callers move to the alias only while the service is ready, so their move cannot wait for a
+    shrunken predictor to grow back.
+    """
     service, reader = scope.service, scope.reader
     has_shrunk = split.served and split.stable.ready < split.stable.minimum
     if has_shrunk and split_bypass.is_moving(service, reader):
@@ -229,7 +239,11 @@ def _must_keep_predictor(scope: ServiceScope, split: RolloutCapacity) -> bool:
 
 
 def _join(members: Sequence[_Member], needed: int) -> Pool:
-    """Each size is rounded up, and falls late. So the smallest for its share shows the load."""
+    """Combine the pods of several canaries into one pool.
+
+    Each canary's size is rounded up, and falls late. So the one that is smallest for its share
+    indicates the load.
+    """
     pools, total = [item.pool for item in members], sum(item.part for item in members)
     shown = (divide_up(item.pool.desired * total, item.part) for item in members if item.part)
     rounded = count_part(needed, total) + len(members)
@@ -292,7 +306,10 @@ def _divide_share(members: Sequence[_Member], sizing: Sizing) -> list[int]:
 
 
 def _divide_scale(member: _Member, members: Sequence[_Member], sizing: Sizing) -> Scale | None:
-    """A canary's own minimum applies unless the versions are short of room."""
+    """Return one canary's part of the size of all canaries.
+
+    Its own minimum applies unless capacity is short.
+    """
     scale, total = sizing.canary, sum(item.part for item in members)
     if scale is None or scale == STOPPED:
         return scale

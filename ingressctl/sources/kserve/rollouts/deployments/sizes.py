@@ -47,7 +47,10 @@ def decide(scope: ServiceScope, progress: Progress, stored: Progress | None) -> 
 def _size_handover(
     scope: ServiceScope, split: RolloutCapacity, progress: Progress, stored: Progress
 ) -> Sizing:
-    """Ask for all of the predictor's pods at once. No clock runs until it has the traffic."""
+    """Size the predictor for a promotion, and request all its pods at once.
+
+    The time until the autoscaler takes over starts only once the predictor has the traffic.
+    """
     name = scope.service.build_predictor_name(stored.canary)
     pods = max(read_deployment(scope, name).desired, stored.size.needed if stored.size else 1)
     size = Size(pods, measured=pods if pods > split.stable.minimum else 0)

@@ -127,7 +127,10 @@ def _iter_main_paths(route: Raw, ingress: Raw) -> Iterator[Raw]:
 
 
 def _sum_shares(path: Raw) -> Counter[str]:
-    """The only backend of a path may omit its percentage."""
+    """Return the percentage of each backend of a KIngress path.
+
+    The only backend of a path may omit its percentage.
+    """
     shares, splits = Counter[str](), list(list_items(path, "splits"))
     for split in splits:
         default = FULL_PERCENT if len(splits) == 1 else 0

@@ -36,7 +36,7 @@ def record(scope: ServiceScope, state: RolloutState) -> RolloutState:
 
 
 def inherit(scope: ServiceScope, progress: Progress, stored: Progress | None) -> Progress:
-    """Hold a later model back for the overtaken revision, and make that stable once it is ready."""
+    """Hold a new model back until an earlier accepted revision is ready, and make that stable."""
     if stored is None or not stored.next_stable:
         return progress
     if progress.shortcut and progress.phase == "Progressing":

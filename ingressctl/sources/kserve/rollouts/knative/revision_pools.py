@@ -54,7 +54,7 @@ def size_revisions(
 def size_leaving(
     scope: ServiceScope, stored: Progress, stable: Revision, leaving: Revision, served: int
 ) -> Sizing:
-    """Size a replaced canary as in a rollback. The new one is parked, and so takes no room."""
+    """Size a replaced canary as in a rollback. The new one is parked, and so uses no capacity."""
     split = build_split(scope, stored, stored, stable, leaving)
     split = replace(split, weight=0, served=served, is_gradual=True)
     split = replace(split, settled=stored.size.settled_share if stored.size else None)

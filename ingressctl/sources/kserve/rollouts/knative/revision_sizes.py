@@ -80,7 +80,10 @@ def decide(
 
 
 def _count_only_latest(scope: ServiceScope, stored: Progress, canary: Versions) -> Progress:
-    """A progress has its model's share, which is 100 if the stable revision has that model too."""
+    """Return the progress with the share of the latest revision alone.
+
+    The stored share is that of the model, which is 100 if the stable revision has that model too.
+    """
     if stored.is_complete or canary.latest.name in ("", canary.stable.name):
         return stored
     share, size = route_pins.sum_share(canary.routing, canary.latest.name), stored.size
@@ -228,7 +231,7 @@ def _list_follower_scales(
 
 
 def _is_loading_late(scope: ServiceScope, canary: Revision, sizing: Sizing) -> bool:
-    """Return whether Knative's deadline has passed for a pod for which a stable one has stopped.
+    """Return whether a canary that replaces a stopped stable pod has missed Knative's deadline.
 
     Knative would replace it, and so double the outage. The plan's own timeout still applies.
     """
@@ -313,7 +316,10 @@ def _list_scales(
 
 
 def _has_left(canary: Versions, progress: Progress) -> bool:
-    """Knative ignores the minimum of a revision that no Route names, and a pin keeps it unnamed."""
+    """Return whether a rolled-back canary is no longer named by its pinned Route.
+
+    Knative ignores the minimum of such a revision.
+    """
     is_unnamed = labels_of(canary.latest.raw).get(keys.ROUTING_STATE) == "reserve"
     return progress.stage == "RolledBack" and is_unnamed and route_pins.is_pinned(canary.routing)
 

@@ -57,12 +57,15 @@ class Revision(Value, frozen=True):
 
     @property
     def ready_condition(self) -> Raw:
-        """Knative's verdict, which lags behind the pods, and can be True without any."""
+        """The Ready condition, which lags behind the pods, and can be True without any."""
         return conditions.get_condition(get_mapping(self.raw, "status"), "Ready")
 
     @property
     def is_routable(self) -> bool:
-        """Knative stops updating a Route that names any other revision, even at 0%."""
+        """Whether Knative reports it as Ready.
+
+        Knative stops updating a Route that names an unready revision, even at 0%.
+        """
         return self.ready_condition.get("status") == "True"
 
     @property
@@ -82,7 +85,7 @@ class Revision(Value, frozen=True):
 
     @property
     def shortage(self) -> Shortage | None:
-        """Why one of its pods is refused or has no node."""
+        """The reason why one of its pods is refused or has no node."""
         available = conditions.get_condition(get_mapping(self.raw, "status"), "ResourcesAvailable")
         condition = available or self.ready_condition
         reason, message = condition.get("reason"), condition.get("message") or "no pod was created"
@@ -155,9 +158,10 @@ def read(scope: ServiceScope, name: str) -> Revision:
 
 
 def _may_be_loading(scope: ServiceScope, revision: Raw, pods: Iterable[Raw]) -> bool:
-    """Knative gives the readiness probe to the queue-proxy, which does not restart with the model.
+    """Return whether the pods have restarted so recently that Ready may be out of date.
 
-    So the pod is Ready as soon as the model's container runs again, until that probe has failed.
+    Knative gives the readiness probe to the queue-proxy, which does not restart with the model. So
+    the pod is Ready as soon as the model's container runs again, until that probe has failed.
     """
     restarts = list(map(pod_health.find_last_restart, pods))
     if not (scope.now and restarts and all(restarts)):
@@ -228,7 +232,7 @@ def _explain(scope: ServiceScope, stable: Revision, canary: Revision, *, has_sta
 
 
 def _explain_start(scope: ServiceScope, canary: Revision) -> Wait:
-    """Name Knative's progress deadline once it has struck, or once its default has passed."""
+    """Return the wait for a starting revision, with advice if it exceeds the progress deadline."""
     if pod_pools.has_no_spare(scope):
         return STARTING  # the rollout keeps that pod
     created = parse_timestamp(get_text(canary.raw, "metadata", "creationTimestamp"))

@@ -42,7 +42,10 @@ def split(stable: str, canary: str, percent: int, tags: Collection[str]) -> list
 def add_standby(
     route: Raw, targets: list[Target], stable: Revision, starting: Iterable[Revision]
 ) -> list[Target]:
-    """Name revisions at 0%, so that they get their pods, once that can freeze only `targets`."""
+    """Add starting revisions at 0%, so that they get their pods.
+
+    An unready revision freezes the Route, so they are added only once the Route serves `targets`.
+    """
     shares = _sum_shares(targets)
     names = sorted({revision.name for revision in starting if revision.name} - shares.keys())
     extended = [*(item for name in names for item in route_pins.build_targets(name, 0)), *targets]
@@ -77,7 +80,11 @@ def add_share(scope: ServiceScope, state: RolloutState, route: Raw, model: str) 
 
 
 def is_final(scope: ServiceScope, route: Raw) -> bool:
-    """Like `is_settled`, but a Route may have frozen while its KIngress was still being loaded."""
+    """Return whether a Route's traffic is settled, and its KIngress is Ready too.
+
+    `is_settled` is not enough, because a Route may have frozen while its KIngress was still being
+    loaded.
+    """
     ingress = frozen_routes.read_ingress(scope, route)
     return is_settled(route) and (not ingress or ingresses.is_ready(ingress))
 
@@ -96,7 +103,10 @@ def describe_wait(route: Raw, revision: str, percent: int) -> Wait:
 
 
 def _sum_shares(targets: Iterable[Raw]) -> Counter[str]:
-    """Two Counters are equal if they differ only in revisions at 0%."""
+    """Return the percentage of each revision.
+
+    Two results are equal if they differ only in revisions at 0%.
+    """
     shares: Counter[str] = Counter()
     for target in targets:
         shares[target.get("revisionName") or ""] += target.get("percent") or 0

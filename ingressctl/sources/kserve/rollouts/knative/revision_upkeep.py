@@ -219,7 +219,7 @@ def _is_reachable(revision: Raw) -> bool:
 
 
 def _is_measured(scope: ServiceScope, revision: Raw, pods: list[Raw]) -> bool:
-    """Return whether Knative's autoscaler still wants pods for a revision, and may stop to."""
+    """Return whether Knative's autoscaler still requests pods for a revision, but may cease to."""
     config = load_config(scope)
     own = Annotations(annotations_of(revision_overrides.restore(revision)))
     if not config.enable_scale_to_zero or (own.get("class") or config.pod_autoscaler_class) != KPA:
@@ -228,9 +228,10 @@ def _is_measured(scope: ServiceScope, revision: Raw, pods: list[Raw]) -> bool:
 
 
 def _count_replicas(scope: ServiceScope, revision: Raw) -> int:
-    """A Deployment whose pod was refused has none, but would take the next room.
+    """Return the replicas that a revision requests, even if its pods were refused.
 
-    Beside KServe, Deployments are not read, and only the Revision shows such a refusal.
+    A refused pod would take the next free capacity. Beside KServe, Deployments are not read, and
+    only the Revision shows such a refusal.
     """
     if deployment := scope.reader.get(_build_deployment_ref(scope, ref_of(revision).name)):
         return int(get_mapping(deployment, "spec").get("replicas") or 0)

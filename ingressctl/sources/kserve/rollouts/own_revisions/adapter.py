@@ -38,7 +38,7 @@ class RevisionAdapter:
         self._steering = Steering(scope)
 
     def decide(self, plan: Plan, canary: str, history: History) -> tuple[Progress, History]:
-        """The revision of the desired template completes the history with its image digests."""
+        """Decide the canary's progress, and add its revision's image digests to the history."""
         scope = self._scope
         steering.record_promotion(scope, history.progress)
         trial = replace(scope, draft=StatusDraft.of(scope.service, scope.reader))
@@ -54,7 +54,7 @@ class RevisionAdapter:
         return decide_revision(scope, plan, canary, history, model, children), history
 
     def size(self, progress: Progress, stored: Progress | None) -> tuple[Progress, Sizing]:
-        """The sizes become patches in `complete`."""
+        """Observe the revisions and decide their sizes, which `complete` turns into patches."""
         scope, weighted = self._scope, target.apply_weight(self._scope, progress)
         self._components = steering.observe(weighted, progress, self._children)
         if scope.reader.snapshot.is_live and progress.stage == "Promoting":
@@ -65,14 +65,20 @@ class RevisionAdapter:
         return progress, revision_sizes.decide(scope, progress, stored, canary, followers)
 
     def route(self, plan: Plan, progress: Progress, sizing: Sizing) -> tuple[Outcome, RolloutState]:
-        """The share replaces `canaryTrafficPercent`, unless `steering` names the revisions."""
+        """Build the service with the canary's share, and observe its revisions.
+
+        The share replaces `canaryTrafficPercent`, unless `steering` names the revisions.
+        """
         weighted = target.apply_weight(self._scope, progress)
         self._steering = steering.steer(weighted, plan, progress, self._components, sizing)
         outcome = self._build(self._steering.scope)
         return outcome, observation.observe(self._steering.scope, plan, progress, outcome)
 
     def complete(self, outcome: Outcome, state: RolloutState, sizing: Sizing) -> Outcome:
-        """A follower can hold the model back."""
+        """Add the patches of the revisions and the rollout's state to the outcome.
+
+        A transformer or explainer that is not ready blocks the model's rollout.
+        """
         steered, scope = self._steering, self._steering.scope
         patches = revision_sizes.build_patches(
             scope, state.progress, state.wait, sizing, self._components

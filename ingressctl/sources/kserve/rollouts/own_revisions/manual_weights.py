@@ -62,7 +62,10 @@ def reconcile(
 def _size(
     scope: ServiceScope, build: Build, stored: Progress | None, versions: Versions, weight: int
 ) -> tuple[Outcome, Progress | None] | None:
-    """A revision that follows a sized canary inherits its need, even before it has a pod."""
+    """Size the revisions for a weight, and return the outcome and the progress to store.
+
+    A revision that replaces a sized canary inherits its need, even before it has a pod.
+    """
     stable, latest, routing = versions.stable, versions.latest, versions.routing
     # A revision whose minimum does not fit becomes ready only once it has been sized.
     ready = get_text(routing, "status", "latestReadyRevisionName")

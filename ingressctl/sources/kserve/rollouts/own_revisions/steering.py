@@ -60,7 +60,10 @@ class Component(Versions, frozen=True):
 
 
 def record_promotion(scope: ServiceScope, stored: Progress | None) -> None:
-    """Make a revision stable that has passed its last step by name, even if a commit follows."""
+    """Record a revision as stable if it has passed its last step with all traffic.
+
+    The Route names that revision, so this works even if another commit follows.
+    """
     if not (stored and stored.is_complete and stored.started):
         return
     ref = scope.build_ref(KNATIVE_SERVICE, scope.service.object_name(stored.canary))
@@ -163,7 +166,10 @@ def _is_any_stable_down(components: Sequence[Component]) -> bool:
 
 
 def _resume_followers(scope: ServiceScope, canary: str) -> ServiceScope:
-    """After a stop, only a component with a split gets its stable revision back."""
+    """Give the saved transformer and explainer a split at 0%, when a service resumes.
+
+    After a stop, only a component with a split gets its stable revision back.
+    """
     service, saved = scope.service, saved_revisions.read(scope.service.status)
     for name in target.list_followers(service, canary):
         if name in saved:
@@ -201,7 +207,10 @@ def _is_latest_harmless(component: Component) -> bool:
 
 
 def _is_checked_with_all_traffic(plan: Plan, progress: Progress) -> bool:
-    """A canary that has the service's only pod has all traffic from its first step on."""
+    """Return whether a canary at 100% still has steps, gates or a pause to pass.
+
+    A canary that has the service's only pod has all traffic from its first step on.
+    """
     last = plan.steps[-1]
     is_unfinished = progress.step < progress.steps or last.weight < FULL_PERCENT
     has_checks = is_unfinished or plan.gates or last.pause
@@ -209,7 +218,10 @@ def _is_checked_with_all_traffic(plan: Plan, progress: Progress) -> bool:
 
 
 def _give_all(canary: Component) -> list[Target]:
-    """The stable revision keeps its pods for a rollback, unless it would freeze the Route."""
+    """Return targets that give the canary all traffic, and the stable revision 0%.
+
+    The stable revision keeps its pods for a rollback, unless it would freeze the Route.
+    """
     stable = canary.stable if canary.stable.is_routable else canary.latest
     tags = route_pins.list_tags(canary.desired)
     return revision_traffic.split(stable.name, canary.latest.name, FULL_PERCENT, tags)

@@ -61,7 +61,10 @@ def review(obj: Raw, old: Raw | None, reader: Reader) -> Iterator[Finding]:
 def _build_scopes(
     obj: Raw, old: Raw | None, reader: Reader
 ) -> tuple[ServiceScope | None, ServiceScope | None]:
-    """A write cannot change the status, and a PUT may omit it."""
+    """Build the scopes of the old and the new object, both with the old status.
+
+    A write cannot change the status, and a PUT may omit it.
+    """
     updated = {**obj, "status": get_mapping(old, "status")}
     return scopes.build(old, reader) if old else None, scopes.build(updated, reader)
 

@@ -43,7 +43,7 @@ def wait_for_revision(scope: ServiceScope, component: Component) -> Wait:
 
 
 def is_status_blocked(scope: ServiceScope, component: Component) -> bool:
-    """Return whether the service is not Ready while KServe cannot reconcile it for lack of room.
+    """Return whether the service is not Ready while a full quota keeps KServe from updating it.
 
     Each write of the progress makes KServe fail once more, and so doubles its delay.
     """

@@ -52,7 +52,10 @@ def load(scope: ServiceScope, plan: Plan, canary: Component) -> tuple[History, O
 
 
 def _update(scope: ServiceScope, before: Observed, canary: Component) -> Observed:
-    """Storing the `source` of an edited runtime also makes KServe before 0.16 apply that edit."""
+    """Return what the progress records about KServe's latest Revision and the service's edit.
+
+    Storing the `source` of an edited runtime also makes KServe before 0.16 apply that edit.
+    """
     obj, served = scope.service.raw, route_pins.list_tags(canary.routing, "status")
     had_prev = before.is_unpinned and PREVIOUS_TAG in served and LATEST not in served
     return Observed(
@@ -66,7 +69,10 @@ def _update(scope: ServiceScope, before: Observed, canary: Component) -> Observe
 
 
 def _drop_outdated(progress: Progress, before: Observed, observed: Observed) -> Progress:
-    """Without a Revision on either side, only an edit that keeps the model keeps the progress."""
+    """Clear the parts of a progress that an edit of the service has made obsolete.
+
+    Without a Revision on either side, only an edit that keeps the model keeps the progress.
+    """
     is_edited = before.source != observed.source
     if is_edited and any(pin.is_waiting for pin in before.pins.values()):
         progress = replace(progress, next_stable="")  # it must not serve without its transformer

@@ -77,13 +77,16 @@ def admit(obj: Raw, old: Raw | None, reader: Reader) -> tuple[Raw, tuple[Finding
 
 
 def _has_prev(old: Raw, name: str) -> bool:
-    """Return whether a canary that was started by hand has the host `prev` without tag routing."""
+    """Return whether a manually started canary has the host `prev` without tag routing."""
     is_split = rollout_holds.is_held(old, name) and bool(rollout_pins.get_stable(old, name))
     return is_split and not _list_tags(old, name)
 
 
 def _adopt(old: Raw, name: str, plan: Plan | None) -> Progress:
-    """A new plan accepts the stable model, and rolls out a canary that was started by hand."""
+    """Return the first progress of a service that has just got a plan.
+
+    The plan accepts the stable model, and rolls out a canary that was started manually.
+    """
     latest = get_mapping(old, "status", "components", name).get("latestCreatedRevision")
     if plan and rollout_holds.is_held(old, name) and latest != rollout_pins.get_stable(old, name):
         return comparison.hold(plan, rollouts.start_step(plan, 1, name, ""))
@@ -130,7 +133,10 @@ def _list_tags(obj: Raw, component: str) -> list[str]:
 
 
 def _follow_latest(item: Target) -> Target:
-    """The simulation names the spec's revision later, when it plays Knative."""
+    """Replace the placeholder for the latest revision with `latestRevision: true`.
+
+    The simulation of Knative names the spec's revision later.
+    """
     is_latest = item["revisionName"] == LATEST
     return {**omit_keys(item, "revisionName"), "latestRevision": True} if is_latest else item
 

@@ -38,7 +38,7 @@ def handle_signals(numbers: Iterable[int], handle: Callable[[int], object]) -> I
 
 
 def _exit_on_sigterm() -> None:
-    """End on SIGTERM until a server sets its own handler.
+    """Exit on SIGTERM until a server sets its own handler.
 
     The kernel drops a signal that a container's first process does not handle. A pod that was
     deleted while it started would therefore run until the end of its grace period.

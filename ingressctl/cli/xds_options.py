@@ -31,7 +31,10 @@ _REQUIRED_HEADERS = ("host", "content-length", "transfer-encoding", "authorizati
 
 
 def _validate_timeout(seconds: float) -> float:
-    """Envoy truncates timeouts to milliseconds, so a smaller one would be silently disabled."""
+    """Accept 0 or a timeout in the supported range.
+
+    Envoy truncates timeouts to milliseconds, so a smaller one would be silently disabled.
+    """
     if seconds != 0 and not MIN_TIMEOUT_SECONDS <= seconds <= MAX_TIMEOUT_SECONDS:
         raise typer.BadParameter(
             f"use {MIN_TIMEOUT_SECONDS} to {MAX_TIMEOUT_SECONDS} seconds, or 0 for no timeout"

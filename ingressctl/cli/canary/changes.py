@@ -93,7 +93,7 @@ def _iter_predicted_warnings(
 
 
 def _explain_revisions(target: Target, edit: Edit) -> Iterator[str]:
-    """Yield what `canary status` will say about a split between a revision and itself."""
+    """Yield what `canary status` will print about a split between a revision and itself."""
     context = replace(target.context, overlay=_overlay_edit(target, edit))
     state = command_state.predict(context)
     if obj := state.snapshot.get(target.ref):
@@ -110,7 +110,7 @@ def _overlay_edit(target: Target, edit: Edit) -> overlay.Overlay:
 
 
 def _summarize_rollout(edit: Edit, after: validation.Prediction) -> Edit:
-    """If a rollout plan sets a canary's weight, show that in the summary instead of the spec's."""
+    """Show the weight that a rollout plan sets in the summary, instead of the spec's."""
     weights, progress = _get_weights(edit.obj), after.progress
     if progress is None or progress.canary not in weights:
         return edit

@@ -83,7 +83,11 @@ def _is_applied_by_flux(obj: Raw) -> bool:
 
 
 def _find_argo(obj: Raw) -> Deployer | None:
-    """Helm charts also set app.kubernetes.io/instance, so it counts only if Argo CD has written."""
+    """Return the Argo CD Application that manages an object, if any.
+
+    Helm charts also set app.kubernetes.io/instance, so that label counts only if Argo CD is a field
+    manager.
+    """
     labels, ref = labels_of(obj), ref_of(obj)
     name, _, tracked = str(annotations_of(obj).get("argocd.argoproj.io/tracking-id")).partition(":")
     if tracked != f"{ref.group}/{ref.kind}:{ref.namespace}/{ref.name}":  # absent, or a copy

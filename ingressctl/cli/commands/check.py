@@ -123,7 +123,10 @@ def command(
 
 
 def _pass_old_warnings(flags: Flags, reports: list[Report]) -> Flags:
-    """Without a change, every finding is an old problem, so only errors fail by default."""
+    """Make the default `--fail-on` fail only on errors if nothing has changed.
+
+    Without a change, every finding is an old problem.
+    """
     is_default = flags.exit.fail_on == "harm" and "fail_on" not in flags.reconcile.given
     if not (is_default and reports) or any(report.is_change for report in reports):
         return flags

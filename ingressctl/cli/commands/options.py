@@ -20,7 +20,7 @@ def _take_shared_flags(
     exit_flags: options.ExitFlags,
     output_flags: options.OutputFlags,
 ) -> None:
-    """Stand for a command that has every shared flag."""
+    """Declare every shared flag, so that `options` can list them."""
 
 
 def command(ctx: typer.Context) -> None:

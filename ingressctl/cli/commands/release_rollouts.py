@@ -139,7 +139,10 @@ async def _delete_edit_webhooks(
 async def _list_configurations(
     client: rest.RestClient, name: str, printer: console.Printer
 ) -> list[PinConfiguration]:
-    """A team may release its own namespace without permissions for the whole cluster."""
+    """List the webhook configurations for pinned Routes, or warn if that is forbidden.
+
+    A team may release its own namespace without permissions for the whole cluster.
+    """
     try:
         found = await pin_configurations.list_all(client)
     except api_errors.ApiStatusError as error:

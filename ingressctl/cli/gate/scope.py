@@ -61,7 +61,10 @@ def fold_samples(
 
 
 def _find_sample_folder(finding: Finding, paths: Sequence[str]) -> str:
-    """A folder does not count if the user named it, or something inside it."""
+    """Return the folder of samples that contains a finding's file, or "".
+
+    A folder does not count if the user named it, or something inside it.
+    """
     parents = PurePath(finding.origin.file).parents if finding.origin else ()
     for folder in reversed(parents):
         is_named = any(PurePath(path).is_relative_to(folder) for path in paths)

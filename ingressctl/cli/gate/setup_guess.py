@@ -49,7 +49,10 @@ def iter_findings(
 
 
 def _selects_provider(context: CommandContext) -> bool:
-    """Only ingressctl reads that setting, so it rules out KServe alone, as --provider does."""
+    """Return whether the configuration sets `ingress.provider`.
+
+    Only ingressctl reads that setting, so it rules out KServe alone, as --provider does.
+    """
     reader = context.read(context.overlay.snapshot)
     return "ingress.provider" in kserve_differences.list_names(reader, context.overlay.base)
 

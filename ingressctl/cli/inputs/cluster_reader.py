@@ -121,7 +121,7 @@ def read(
 def _add_installation(
     result: ListResult, base: options.BaselineFlags, settings: Settings
 ) -> ListResult:
-    """Look for ingressctl's Deployments where the chart's reader role shows them to a tenant."""
+    """Add ingressctl's Deployments from the namespaces that the chart's reader role covers."""
     from ingressctl.cluster.client.lister import ListRequest
 
     namespaces = tuple(dict.fromkeys((USUAL_NAMESPACE, settings.config_namespace)))

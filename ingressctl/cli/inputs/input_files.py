@@ -56,7 +56,10 @@ class InputFiles(Record):
         """Return the manifests of one environment."""
 
         def is_member(item: Unrendered) -> bool:
-            """Files of all environments, or of none, are reported with the first."""
+            """Return whether a file is reported with this environment.
+
+            Files of all environments, or of none, are reported with the first.
+            """
             names = self.environments.names
             members = [other for other in names if self.environments.has(other, item)]
             return name in members if 0 < len(members) < len(names) else with_notices

@@ -151,7 +151,7 @@ class RouteDiffFormatter(Record):
             yield from self._format_row(f"    {rule.mark} ", rule.match, column, cells)
 
     def _format_hosts(self, group: HostGroup, width: int) -> str:
-        """Name the first host, or of new hosts as many as fit, since their names are news."""
+        """Format the first host, or as many as fit if the hosts are new."""
         if self.everything:
             return ", ".join(group.hosts)
         return layout.abbreviate(group.hosts, width if group.is_new else 0, "host")

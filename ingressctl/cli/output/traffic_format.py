@@ -158,7 +158,10 @@ def _change_to_json(change: TrafficChange, models: ServedModels) -> dict[str, An
 
 
 def _destination_to_json(destination: Destination, models: ServedModels) -> dict[str, Any]:
-    """`backends` are always those of the routes. `called` has those that these call in turn."""
+    """Convert a destination to JSON.
+
+    `backends` always has the backends of the routes, and `called` has those that they call in turn.
+    """
     if destination.routed:
         called = _destination_to_json(replace(destination, routed=None), models)
         return {

@@ -121,7 +121,10 @@ def _iter_shown(results: Sequence[Result]) -> Iterator[Result]:
 
 
 def _is_worth_a_row(result: Result) -> bool:
-    """Leave out a URL's other scheme, unless something happens there."""
+    """Return whether to show a result.
+
+    A URL's other scheme is shown only if it fails or redirects.
+    """
     probe = result.probe
     if probe.is_required or result.verdict in ("failed", "warning"):
         return True

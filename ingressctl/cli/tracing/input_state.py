@@ -65,7 +65,7 @@ def skip_other_invalid_objects(
     context: CommandContext,
     printer: Printer,
 ) -> effective_state.EffectiveState:
-    """Only warn about invalid objects that a routed request neither passes nor reaches."""
+    """Replace the errors of invalid objects with a warning if they cannot affect the request."""
     if explanation.missed or not state.is_incomplete:
         return state
     names, host = " ".join(_list_names(explanation)), explanation.request.bare_host

@@ -69,7 +69,7 @@ def trace_forwarded(
     state: effective_state.EffectiveState,
     context: CommandContext,
 ) -> TracedRequest:
-    """Like `trace`, but if the URL's port does not serve the host, assume that it is forwarded."""
+    """Trace a request, and assume a port-forward if the URL's port does not serve the host."""
     traced = trace(request, body, via, state, context)
     if any(attempt.answer.virtual_host for attempt in traced.explanation.attempts):
         return traced

@@ -152,7 +152,11 @@ def group_findings(findings: Iterable[Finding]) -> tuple[FindingGroup, ...]:
 
 
 def _get_topic(finding: Finding) -> str:
-    """Each copy of an object has its own message. Only models and settings are listed apart."""
+    """Return the text by which findings are grouped.
+
+    Each duplicate object has its own message, but only duplicate models and ConfigMaps are listed
+    separately.
+    """
     if finding.code != codes.DUPLICATE_OBJECT:
         return table.format_message(finding)
     ref = finding.refs[0]
@@ -231,5 +235,8 @@ def compare(before: Iterable[Finding], after: Iterable[Finding]) -> Comparison:
 
 
 def _get_identity(finding: Finding) -> Finding:
-    """A problem stays the same if it moves to another line, or an upgrade changes its remedy."""
+    """Return a finding without its location and remedy, for comparing two states.
+
+    A problem stays the same if it moves to another line, or an upgrade changes its remedy.
+    """
     return replace(finding.with_args(remedy=""), origin=None, failed_urls=frozenset())

@@ -50,7 +50,10 @@ def has_failure(found: Iterable[Finding]) -> bool:
 
 
 def _has_subject(finding: Finding, inputs: Container[Ref]) -> bool:
-    """A stored ConfigMap counts too, because it applies to every input."""
+    """Return whether a finding concerns an input, or is a warning or error about a ConfigMap.
+
+    A stored ConfigMap counts too, because it applies to every input.
+    """
     if any(ref in inputs for ref in finding.refs):
         return True
     is_about_config = any(ref.group_kind == CONFIG_MAP for ref in finding.refs[:1])

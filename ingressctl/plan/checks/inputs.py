@@ -71,7 +71,10 @@ def _check_llm_fields(obj: Raw) -> Iterator[Finding]:
 
 
 def _check_routing_object(obj: Raw, ref: Ref) -> Iterator[Finding]:
-    """The schemas are imported here, so that only an input with such an object pays for them."""
+    """Check a routing object's field names, and validate it against its schema.
+
+    The schemas are imported here, so that only an input with such an object pays for them.
+    """
     from ingressctl.api.schemas import route_fields  # noqa: PLC0415
     from ingressctl.api.schemas.acceptance import schema  # noqa: PLC0415
     from ingressctl.api.schemas.acceptance.kinds import KINDS, load_schema  # noqa: PLC0415

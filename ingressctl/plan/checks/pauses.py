@@ -40,7 +40,10 @@ def _is_changed(ref: Ref, context: CheckContext) -> bool:
 
 
 def _drop_empty(value: object) -> object:
-    """Admission adds empty fields to a spec that was stored without it."""
+    """Remove empty fields recursively.
+
+    Admission adds empty fields to a spec that was stored without it.
+    """
     if isinstance(value, Mapping):
         return {key: _drop_empty(item) for key, item in value.items() if item not in ("", {}, [])}
     return list(map(_drop_empty, value)) if isinstance(value, list) else value

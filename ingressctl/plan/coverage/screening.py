@@ -81,7 +81,10 @@ class Screen:
     def __init__(
         self, model_objects: Iterable[Raw], routing_text: str, default_namespace: str
     ) -> None:
-        """`routing_text` has every file for which `may_route` is true."""
+        """Collect the names and namespaces of the objects that are related to models.
+
+        `routing_text` has every file for which `may_route` is true.
+        """
         found = [obj for obj in model_objects if _has_valid_metadata(obj)]
         refs = list(filter(relations.RelatedObjects(found).has, map(ref_of, found)))
         names = {ref.name for ref in refs if relations.is_model(ref) or ref.kind == "Service"}

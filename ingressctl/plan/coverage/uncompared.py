@@ -111,7 +111,10 @@ def iter_spec_fields(edits: Iterable[Edit]) -> Iterator[str]:
 
 
 def _iter_edits(edits: Iterable[Edit]) -> Iterator[tuple[Edit, FieldRules]]:
-    """An object without rules, such as an application's ConfigMap, is left to `objects`."""
+    """Yield the edits to examine, each with its field rules.
+
+    An object without rules, such as an application's ConfigMap, is left to `objects`.
+    """
     for item in edits:
         rules = objects.get_rules(item.ref)
         if rules is None or rules == FieldRules():

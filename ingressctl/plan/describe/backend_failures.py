@@ -81,7 +81,10 @@ def _is_deleted(name: str, service: Raw, reader: Reader) -> bool:
 
 
 def _has_no_ready_pod(deployment: Raw) -> bool:
-    """A Deployment that is not Available may still have some ready pods, or be scaled to zero."""
+    """Return whether a Deployment is unavailable and has no ready pod.
+
+    A Deployment that is not Available may still have some ready pods, or be scaled to zero.
+    """
     is_unavailable = ready_state.get_condition(deployment, "Available").status == "False"
     status = get_mapping(deployment, "status")
     return is_unavailable and not (status.get("readyReplicas") or status.get("availableReplicas"))

@@ -104,12 +104,12 @@ class RootCause(Record):
 
     @property
     def text(self) -> str:
-        """``Kind namespace/name: Reason: message``."""
+        """The cause as ``Kind namespace/name: Reason: message``."""
         return ": ".join(part for part in (str(self.ref), self.detail) if part)
 
     @property
     def detail(self) -> str:
-        """``Reason: message``, or "" if both are empty."""
+        """The cause as ``Reason: message``, or "" if both are empty."""
         return ": ".join(part for part in (self.reason, self.message) if part)
 
 
@@ -180,7 +180,10 @@ class Description(Record):
         return next((_to_cause(owner_chain.find_root_cause(item) or item) for item in failed), None)
 
     def _is_certain(self, finding: Finding) -> bool:
-        """A dump may have been taken without the runtimes."""
+        """Return whether the snapshot is complete enough to trust a finding.
+
+        A dump may have been taken without the runtimes.
+        """
         has_runtimes = any(map(self.snapshot.has_any, unreadable_inputs.RUNTIME_KINDS))
         return has_runtimes or finding.code != codes.NO_USABLE_RUNTIME
 

@@ -32,7 +32,10 @@ def find_load_failure(node: OwnerNode) -> ReadyState | None:
 
 
 def _is_outdated(node: OwnerNode, message: str) -> bool:
-    """KServe keeps a failure in `modelStatus` until a later model loads or fails to load."""
+    """Return whether a load failure belongs to an earlier model.
+
+    KServe keeps a failure in `modelStatus` until a later model loads or fails to load.
+    """
     current = list(_walk_latest_predictor(node))
     if pods := [item for item in current if item.ref.group_kind == POD]:
         logs = (log for pod in pods if pod.state.is_unready for log in _list_crash_logs(pod))

@@ -50,7 +50,7 @@ class ReadyState(NamedTuple):
 
     @property
     def text(self) -> str:
-        """``Reason: message``, or "" if both are empty."""
+        """The state as ``Reason: message``, or "" if both are empty."""
         return ": ".join(part for part in (self.reason, self.message.rstrip()) if part)
 
 
@@ -161,13 +161,19 @@ def _read_required_summary(obj: Raw) -> ReadyState:
 
 
 def _read_pod_autoscaler(obj: Raw) -> ReadyState:
-    """A PodAutoscaler that has scaled to zero reports Ready=False, although nothing has failed."""
+    """Read a PodAutoscaler's readiness, and do not count scaling to zero as a failure.
+
+    It reports Ready=False in that state.
+    """
     state = _read_required_summary(obj)
     return state._replace(status="") if state.reason == "NoTraffic" else state
 
 
 def _read_serverless_service(obj: Raw) -> ReadyState:
-    """A ServerlessService without pods is not Ready, although the activator serves it."""
+    """Read a ServerlessService's readiness, and do not count a lack of pods as a failure.
+
+    It is not Ready in that state, although the activator serves it.
+    """
     state = _read_required_summary(obj)
     is_proxied = get_condition(obj, "ActivatorEndpointsPopulated").status == "True"
     if is_proxied and state.reason == "NoHealthyBackends":

@@ -45,12 +45,18 @@ def _read(node: OwnerNode, autoscaler: Raw, snapshot: Snapshot) -> RevisionScale
 
 
 def _parse_count(value: object) -> int | None:
-    """The autoscaler writes -1 until it has made a decision."""
+    """Return a pod count, or None if it is unknown.
+
+    The autoscaler writes -1 until it has made a decision.
+    """
     return value if isinstance(value, int) and value >= 0 else None
 
 
 def _infer_reason(autoscaler: Raw) -> str:
-    """Knative's own autoscaler records no reason, but the spec and conditions may show it."""
+    """Derive the reason for a revision's size from its PodAutoscaler's spec and conditions.
+
+    Knative's own autoscaler records no reason.
+    """
     if (autoscaler.get("spec") or {}).get("reachability") == "Unreachable":
         return "no route refers to it"
     return ready_state.get_condition(autoscaler, "Active").message

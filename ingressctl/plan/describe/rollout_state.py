@@ -111,7 +111,11 @@ def list_pending(
 
 
 def _list_late_followers(obj: Raw) -> Iterator[str]:
-    """One with a `canaryTrafficPercent` of its own is not meant to become the stable one."""
+    """Yield the transformers and explainers whose new revision does not serve yet.
+
+    One with its own `canaryTrafficPercent` is skipped, because that revision is not meant to become
+    stable.
+    """
     progress = rollouts.read_progress(obj)
     for name, pin in progress.kserve.pins.items() if progress and progress.kserve else ():
         if pin.is_waiting and not rollout_holds.is_held(obj, name):

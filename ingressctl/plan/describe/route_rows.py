@@ -99,7 +99,7 @@ def list_rows(
 
 
 def _rank(row: RouteRow) -> tuple[str, str, bool]:
-    """Envoy comes last, because it may be a host's second hop."""
+    """Return a row's sort key. Envoy comes last, because it may be a host's second hop."""
     return row.source.namespace, row.host, row.provider == ENVOY
 
 
@@ -158,7 +158,10 @@ def _list_accepted(
 
 
 def is_knative_probe(match: TableMatch) -> bool:
-    """Knative's readiness probes have a copy of every rule, which serves no user request."""
+    """Return whether a match is for Knative's readiness probes.
+
+    They have a copy of every rule, which serves no user request.
+    """
     return any(item.name.lower() == ingresses.HASH_HEADER.lower() for item in match.match.headers)
 
 
@@ -207,7 +210,10 @@ def _list_entries(virtual_host: VirtualHost, rule: TableRule) -> tuple[str, ...]
 
 
 def _is_for_other_host(match: TableMatch, host: str) -> bool:
-    """A VirtualService lists every rule under each of its hosts, and then tests the authority."""
+    """Return whether a match's authority condition excludes this host.
+
+    A VirtualService lists every rule under each of its hosts, and then tests the authority.
+    """
     if not host or "*" in host or pattern_fault(match):
         return False
     tests = (item for item in match.match.headers if item.name == ":authority")
@@ -215,9 +221,10 @@ def _is_for_other_host(match: TableMatch, host: str) -> bool:
 
 
 def _list_rejected(table: Table, include: Callable[[Ref], bool]) -> Iterator[RouteRow]:
-    """A gateway accepts a route for a host if any of its listeners does.
+    """Yield a row for each host of a route that the gateways rejected.
 
-    A route may also list several gateways, each of which accepts only some of its hosts.
+    A gateway accepts a route for a host if any of its listeners does. A route may also list several
+    gateways, each of which accepts only some of its hosts.
     """
     served: dict[Ref, dict[str, set[str]]] = {}
     for host in table.hosts if table.refusals else ():

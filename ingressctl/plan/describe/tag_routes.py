@@ -59,7 +59,7 @@ class TagRoute(Record):
 
     @property
     def effect(self) -> str:
-        """What the request reaches, or "" if the service has only a predictor to select."""
+        """The description of what the request reaches, or "" if there is only a predictor."""
         is_split = len(self.models) > 1
         names = (f"{share:g}% {name}" if is_split else name for name, share in self.models)
         models = ", ".join(names)
@@ -212,7 +212,10 @@ def _use_public_url(route: TagRoute, status: Raw, reader: Reader) -> TagRoute:
 
 
 def _list_routes(result: ReconcileResult, reader: Reader) -> tuple[Route, ...]:
-    """The tags of a service that is forwarded to the built-in gateway are in its routes there."""
+    """Return the routes that can have a service's tags.
+
+    The tags of a service that is forwarded to the built-in gateway are in its routes there.
+    """
     routes, provider = result.outcome.routes, reader.providers.get(result.outcome.provider)
     if provider is not None and "local-entry" not in provider.capabilities:
         routes = tuple(map(_drop_local_gateway_hosts, routes))

@@ -355,7 +355,7 @@ def list_revision_shares(obj: Raw, snapshot: Snapshot) -> tuple[Share, ...]:
 
 
 def _credit_latest(shares: tuple[Share, ...], newest: str) -> tuple[Share, ...]:
-    """Show a promoted revision's traffic under its tag latest, although prev has the same one."""
+    """Show a promoted revision's traffic under the tag `latest`, although `prev` names it too."""
     by_tag = {share.tag: share for share in shares if share.backend == newest}
     latest, previous = by_tag.get("latest"), by_tag.get(PREVIOUS_TAG)
     if not (latest and previous and previous.desired):

@@ -242,7 +242,10 @@ def _find_unused_plan(description: Description, expected: WaitCondition) -> Wait
 
 
 def _find_unready_router(description: Description, settings: Settings) -> OwnerNode | None:
-    """KServe reports a graph as Ready before its router has a pod."""
+    """Return a graph's unready router Deployment, unless the controller waits for it itself.
+
+    KServe reports a graph as Ready before its router has a pod.
+    """
     is_awaited = settings.controller.workloads.waits_for_graph_routers
     if is_awaited or description.ref.group_kind != inferencegraphs.KIND:
         return None
@@ -251,7 +254,10 @@ def _find_unready_router(description: Description, settings: Settings) -> OwnerN
 
 
 def _list_open_routes(description: Description) -> list[Ref]:
-    """Keys are an annotation, so the generation does not show that a status predates them."""
+    """Return the routes that do not enforce the service's API keys or JWTs yet.
+
+    Those are set in an annotation, so the generation does not show that a status predates them.
+    """
     step = description.step
     return sorted(step.closing) if step and step.served.hop else []
 
@@ -259,7 +265,10 @@ def _list_open_routes(description: Description) -> list[Ref]:
 def _evaluate_rollout(
     description: Description, expected: WaitCondition, settings: Settings
 ) -> WaitStatus:
-    """Leave the verdict on a canary to its plan, for as long as that can still reach one."""
+    """Evaluate the wait for a service that may have a rollout plan.
+
+    A failing canary ends the wait only once its plan has rejected it, or can no longer do so.
+    """
     progress = description.rollout
     if progress is None:
         return _evaluate_traffic(description, expected, settings, None)
@@ -285,7 +294,10 @@ def _evaluate_rollout(
 
 
 def _counts_crashes(progress: rollouts.Progress) -> bool:
-    """None are counted under a hold, nor are those of an accepted model or of a follower."""
+    """Return whether the controller counts crashes against the canary.
+
+    It counts none under a hold, and none of an accepted model, a transformer or an explainer.
+    """
     return not (progress.is_unpinned or progress.is_accepted or progress.wait == Reason.COMPONENT)
 
 
@@ -326,7 +338,10 @@ def _evaluate_traffic(
 
 
 def _find_unserved_route(description: Description) -> WaitStatus | None:
-    """KServe reports Ready for a route whose requests all get 404. `check` knows the causes."""
+    """Return the status for a route that `check` finds unserved, if there is one.
+
+    KServe reports Ready even if all of a route's requests get 404.
+    """
     own = {node.ref for node in description.node.walk()}
     for finding in description.findings:
         is_certain = finding.code in _UNSERVED_CODES and not finding.is_minor
@@ -442,7 +457,10 @@ def _find_model_failure(description: Description) -> Iterator[RootCause]:
 
 
 def _find_pod_crashes(description: Description, revision: str) -> Iterator[RootCause]:
-    """KServe's `modelStatus` names no revision, and can both miss a crash and outlast it."""
+    """Yield a cause for each pod of an unready revision that is in CrashLoopBackOff.
+
+    KServe's `modelStatus` names no revision, and can both miss a crash and outlast it.
+    """
     ref = Ref(*KNATIVE_REVISION, description.ref.namespace, revision)
     for node in description.node.walk():
         if node.ref == ref and node.state.is_unready:

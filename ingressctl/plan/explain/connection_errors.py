@@ -81,7 +81,10 @@ def _iter_gateway_api_listeners(gateway: Raw, reader: Reader) -> Iterator[_Liste
 
 
 def _has_same_proxy(other: Raw, gateway: Raw, reader: Reader) -> bool:
-    """Gateways share a proxy through their addresses, or through Envoy Gateway's mergeGateways."""
+    """Return whether two Gateways are served by the same proxy.
+
+    Gateways share a proxy through their addresses, or through Envoy Gateway's mergeGateways.
+    """
     if ref_of(other) == ref_of(gateway):
         return True
     spec, other_spec = get_spec(gateway), get_spec(other)

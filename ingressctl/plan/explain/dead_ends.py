@@ -85,7 +85,11 @@ def _find_standard_service(named: Ref, reader: Reader) -> Ref | None:
 def _suggest_local_gateway(
     serving: set[str], topology: GatewayTopology, *, is_generated: bool
 ) -> str:
-    """A public gateway lists a cluster-local host too, but has no rule for it."""
+    """Return the advice that sends a cluster-local host to the gateway that serves it.
+
+    Local gateways are preferred, because a public one lists such a host too, but has no rule for
+    it.
+    """
     services = dict(topology.knative_local)
     entry = min(serving & services.keys() or serving & topology.local or serving, default="")
     if is_generated and services.get(entry):

@@ -101,7 +101,11 @@ def _find_source(header: str, entry: str, reader: Reader) -> str:
 
 
 def _applies_to(extension: Raw, entry: str) -> bool:
-    """An EnvoyFilter may instead select pods, in its own namespace or from Istio's."""
+    """Return whether an extension applies to a gateway.
+
+    Instead of naming it in `targetRefs`, an EnvoyFilter may select pods, in its own namespace or
+    from Istio's.
+    """
     namespace, _, name = entry.partition("/")
     spec, own = get_mapping(extension, "spec"), ref_of(extension).namespace
     targets = [*get_list(spec, "targetRefs"), *filter(None, [spec.get("targetRef")])]

@@ -26,7 +26,10 @@ def list_required(
 
 
 def _list_self_signed(controller: InstalledController) -> Iterator[Access]:
-    """The RBAC table lacks this role, because the Secret's name depends on the release."""
+    """Yield the permissions for the Secret with the self-signed certificates.
+
+    The RBAC table lacks this role, because the Secret's name depends on the release.
+    """
     namespace, _, name = controller.self_signed_secret.partition("/")
     if name:
         rule = PolicyRule("", "secrets", ("get", "create", "patch"), names=(name,))

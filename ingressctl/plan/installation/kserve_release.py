@@ -91,7 +91,11 @@ def _read_service(obj: Raw, snapshot: Snapshot) -> Iterator[_Sign]:
 
 
 def _is_split_by_kserve(obj: Raw) -> bool:
-    """A split may also be one that ingressctl wrote, or left behind."""
+    """Return whether an HTTPRoute has a traffic split that ingressctl did not write.
+
+    A split alone is no evidence of KServe's release, because ingressctl may have written it or left
+    it behind.
+    """
     if kind_of(obj) != HTTP_ROUTE:
         return False
     own = managed_fields.get_manager_name(inferenceservices.KIND[1])
@@ -102,7 +106,10 @@ def _is_split_by_kserve(obj: Raw) -> bool:
 
 
 def _read_crd(crd: Raw | None) -> Iterator[_Sign]:
-    """KServe's minimal CRD lists no fields, and so shows nothing."""
+    """Yield whether each version of the CRD has `spec.canary`.
+
+    KServe's minimal CRD lists no fields, so it gives no evidence.
+    """
     for version in list_items(get_mapping(crd, "spec"), "versions"):
         spec = get_mapping(version, "schema", "openAPIV3Schema", "properties", "spec")
         if fields := get_mapping(spec, "properties"):

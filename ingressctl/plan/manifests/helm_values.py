@@ -91,7 +91,10 @@ def _parse(content: Raw | str | bytes | None) -> Raw:
 
 
 def _override(base: Any, stronger: Any) -> Any:
-    """A null stays, because it later removes the chart's default."""
+    """Merge `stronger` into `base` recursively.
+
+    A null is kept, because it later removes the chart's default.
+    """
     if not (isinstance(base, dict) and isinstance(stronger, dict)):
         return stronger
     return base | {key: _override(base.get(key), item) for key, item in stronger.items()}

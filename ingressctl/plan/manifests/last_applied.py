@@ -85,7 +85,10 @@ def record_edit(live: Raw, edited: Raw) -> Raw:
 
 
 def _list_replaced(applier: Manager, owners: FieldOwners) -> list[Manager]:
-    """Flux takes over what kubectl has written, in order to undo manual edits."""
+    """Return the field managers whose fields the applier takes over.
+
+    Flux takes over what kubectl has written, in order to undo manual edits.
+    """
     prefixes = ("kubectl", "before-first-apply") if applier.name == FLUX else ()
     return [manager for manager in owners.managers if manager.name.startswith(prefixes)]
 

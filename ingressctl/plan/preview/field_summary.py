@@ -48,7 +48,7 @@ def summarize(change: Change) -> list[FieldSummary]:
 
 
 def list_replaced(change: Change) -> list[FieldSummary]:
-    """Like `summarize`, but return only the path of what is added or removed."""
+    """Summarize the changed fields, with only the path for those that are added or removed."""
     return [_summarize_replacement(field) for field in _compare(change)]
 
 

@@ -155,7 +155,10 @@ def _diff_deletions(written: Overlay, *, everything: bool) -> dict[Ref, Change]:
 
 
 def _is_restored(ref: Ref, written: Overlay, after: Simulation) -> bool:
-    """A generated object without an owner reference, such as a claim, returns if it is needed."""
+    """Return whether the simulation recreated a generated object unchanged.
+
+    One without an owner reference, such as a claim, is recreated if it is still needed.
+    """
     return ref in written.generated and after.snapshot.get(ref) == written.base.get(ref)
 
 

@@ -56,7 +56,10 @@ class Address(Record):
 
     @property
     def _kourier(self) -> str:
-        """Kourier's Service, if it is that. In route tables, it has the name of Istio's Gateway."""
+        """The NAMESPACE/NAME of the Service if it is Kourier's, or "".
+
+        In route tables, Kourier has the name of Istio's Gateway.
+        """
         ref = self.service
         return f"{ref.namespace}/{ref.name}" if ref and ref.name == "kourier" else ""
 

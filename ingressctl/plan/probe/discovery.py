@@ -89,7 +89,10 @@ class Discovery:
         return {host: frozenset(refs) for host, refs in owners.items()}
 
     def _is_internal(self, host: str) -> bool:
-        """Outside the cluster, a Service's name or cluster IP may belong to something else."""
+        """Return whether a host is a Service's DNS name or cluster IP.
+
+        Outside the cluster, such an address may belong to something else.
+        """
         if host.endswith(f".svc.{self.stored.settings.cluster_domain}"):
             return True
         return any(
@@ -121,7 +124,10 @@ class Discovery:
         return list(filter(None, services))
 
     def _guess_ingress_service(self, gateway: Gateway) -> Ref | None:
-        """No object links an ingress class to its Service, so this one is only ever suggested."""
+        """Guess the Service of an ingress class from its name and ports.
+
+        No object links the two, so the result is only ever used as a suggestion.
+        """
         if self._get_route_api(gateway) != "Ingress" or not gateway.name:
             return None
         for obj in self.stored.list(SERVICE):

@@ -132,7 +132,10 @@ class Predictor:
         return (), ()
 
     def _knows_weights(self, service: Raw) -> bool:
-        """Files do not show the step that a rollout plan has reached."""
+        """Return whether a service's current weights are known.
+
+        Files do not show the step that a rollout plan has reached.
+        """
         if not rollouts.has_plan_or_state(service):
             return True
         stored = self._stored.get(ref_of(service))
@@ -141,7 +144,10 @@ class Predictor:
         )
 
     def _walk(self, url: Url, scheme: Scheme, gateway: Gateway) -> Step:
-        """A load balancer may map the URL's port to any listener."""
+        """Trace a URL at its port, or at any port if no rule matches there.
+
+        A load balancer may map the URL's port to any listener.
+        """
         request = url.to_request(scheme, gateway.name)
         step = self._state.walk(request, gateway.provider)
         if isinstance(step.answer, Hop):
@@ -189,7 +195,10 @@ def _iter_shares(step: Step, share: float = 1) -> Iterator[tuple[Target, float]]
 
 
 def _find_smallest_share(url: Url, service: Raw, shares: list[tuple[Target, float]]) -> float:
-    """Files have no earlier revision, so only their spec shows a split in Knative mode."""
+    """Return the smallest fraction of a URL's traffic that any backend gets.
+
+    Files have no earlier revision, so only their spec shows a split in Knative mode.
+    """
     percent = get_mapping(service, "spec", "predictor").get("canaryTrafficPercent", 0)
     if len(shares) <= 1 and percent in range(1, 100) and not (url.tag or url.is_standard):
         return float(min(percent, 100 - percent)) / 100

@@ -256,7 +256,10 @@ def _classify_redirect(request: Request, status: int, location: str) -> Outcome:
 
 
 def _is_gateway_404(response: Response, controls: Collection[Signature]) -> bool:
-    """Envoy's 404 is empty, even from a second hop. Traefik's is the default one of Go."""
+    """Return whether a 404 comes from the gateway and not from the model.
+
+    Envoy's 404 is empty, even from a second hop. Traefik's is Go's default page.
+    """
     if response.status != HTTPStatus.NOT_FOUND or response.failure:
         return False
     server = response.headers.get("server", "")

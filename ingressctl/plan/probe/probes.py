@@ -54,7 +54,7 @@ class Probe(Record):
 
     @property
     def is_sampled(self) -> bool:
-        """Whether it may need several requests. Of the other probes, one response says enough."""
+        """Whether it may need several requests. For the other probes, one response is enough."""
         return self.is_required and not (self.is_witness or self.is_inference_path)
 
     @property
@@ -241,7 +241,10 @@ class Planner:
         return found
 
     def _is_moving(self, obj: Raw) -> bool:
-        """Other kinds than KServe's have no mode, and stay with their ingress class."""
+        """Return whether an object's deployment mode has additional providers.
+
+        Only KServe's kinds have a mode. The others stay with their ingress class.
+        """
         by_mode = self._ingress.additionalProviders
         return read_mode(obj.get("status")) in {name for name in by_mode if by_mode[name]}
 

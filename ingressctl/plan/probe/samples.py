@@ -78,7 +78,10 @@ def _is_failure(probe: Probe, observed: Observation) -> bool:
 
 
 def _may_be_loading(failed: Observation) -> bool:
-    """A gateway responds with 404 and then with 503 until it has loaded a new route."""
+    """Return whether a single failure may only mean that the route is still loading.
+
+    A gateway responds with 404 and then with 503 until it has loaded a new route.
+    """
     is_unavailable = failed.status == HTTPStatus.SERVICE_UNAVAILABLE
     return failed.requests == 1 and (failed.outcome is Outcome.NO_ROUTE or is_unavailable)
 

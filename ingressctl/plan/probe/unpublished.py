@@ -46,7 +46,10 @@ def find_urls(selected: Iterable[Ref], reader: Reader, now: datetime) -> dict[Re
 
 
 def _publish(obj: Raw) -> Raw:
-    """Also remove authentication, because a provider that cannot enforce it publishes nothing."""
+    """Return a copy of an object without its visibility and authentication settings.
+
+    A provider that cannot enforce authentication would publish nothing.
+    """
     metadata = _omit_visibility(omit_keys(obj["metadata"], "uid"))
     labels = {**get_mapping(metadata, "labels"), KSERVE_VISIBILITY: visibility_mistakes.EXPOSED}
     spec = get_mapping(obj, "spec")

@@ -188,7 +188,7 @@ class UrlFinder:
         )
 
     def _parse(self, text: str, template: Url) -> Url:
-        """Raises ValueError."""
+        """Parse a published URL into a copy of `template`. Raises ValueError."""
         parts = urlsplit(text)
         if not parts.hostname:
             raise ValueError("the URL has no host")

@@ -33,7 +33,7 @@ class Result(NamedTuple):
 
     @property
     def verdict(self) -> Literal["ok", "warning", "failed", "not checked"]:
-        """One word for the worst of the findings."""
+        """The worst level of the findings, as one word."""
         levels = {
             findings.get_level(item) for item in self.findings if item.code not in _NOT_CHECKED
         }
@@ -217,7 +217,10 @@ def _skip(probe: Probe, reason: str, remedy: str) -> Finding:
 
 
 def _is_closed(probe: Probe, observed: Observation) -> bool:
-    """A server error or a request for a password shows that the gateway routes a host."""
+    """Return whether a response shows that the gateway does not expose a host.
+
+    A server error or a request for a password shows that it does route the host.
+    """
     match observed.outcome:
         case Outcome.NO_ROUTE | Outcome.NO_RESPONSE:
             return True
@@ -237,7 +240,10 @@ def _is_upgrade(probe: Probe, observed: Observation) -> bool:
 
 
 def _is_expected_redirect(probe: Probe, observed: Observation) -> bool:
-    """A gateway behind a load balancer that terminates TLS may redirect a URL to itself."""
+    """Return whether a response is the expected redirect, and not a loop.
+
+    A gateway behind a load balancer that terminates TLS may redirect a URL to itself.
+    """
     request = probe.request
     is_loop = observed.detail == f"{request.scheme}://{request.host}{request.path}"
     return probe.expected.redirects and bool(observed.status and observed.detail) and not is_loop
@@ -282,7 +288,10 @@ def _find_differences(
 
 
 def _is_refused_either_way(plain: Sequence[Result], secure: Sequence[Result]) -> bool:
-    """Products differ in whether they refuse a client before or after the redirect to HTTPS."""
+    """Return whether HTTPS is refused, and HTTP is either refused or redirected to HTTPS.
+
+    Products differ in whether they refuse a client before or after the redirect to HTTPS.
+    """
     is_refused = {observed.outcome for _, observed, _ in secure} == {Outcome.REFUSED}
     return is_refused and all(
         observed.outcome is Outcome.REFUSED or _is_upgrade(probe, observed)

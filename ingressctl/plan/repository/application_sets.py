@@ -236,7 +236,10 @@ def replace_placeholders(path: str) -> str:
 
 
 def _list_matching_files(tree: Tree, root: str, pattern: str) -> Iterator[str]:
-    """By default Argo CD asks ``git ls-files``, for which ``*`` spans directories."""
+    """Yield the files that a Git generator's pattern matches.
+
+    By default Argo CD uses ``git ls-files``, for which ``*`` spans directories.
+    """
     for name in _list_below(tree, root, pattern):
         if fnmatchcase(name, pattern) or path_patterns.matches_segments(name, pattern):
             yield name
@@ -298,7 +301,10 @@ def _iter_selectors(generator: Raw) -> Iterator[Any]:
 
 
 def _drop_empty(template: Raw) -> Raw:
-    """A generator's template must repeat the required fields, but empty ones override nothing."""
+    """Remove a template's empty fields recursively.
+
+    A generator's template must repeat the required fields, but empty ones override nothing.
+    """
     return {
         key: _drop_empty(item) if isinstance(item, dict) else item
         for key, item in template.items()

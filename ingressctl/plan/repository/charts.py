@@ -243,7 +243,10 @@ def collect_for_kustomize(entry: Raw, home: str, directory: str, tree: Tree) -> 
 
 
 def _encode(content: Any) -> bytes:
-    """Helm reads JSON as YAML, which has no escapes for the two halves of an emoji."""
+    """Encode a value as JSON without Unicode escapes.
+
+    Helm reads JSON as YAML, which has no escapes for surrogate pairs.
+    """
     return json.dumps(content, default=str, ensure_ascii=False).encode(errors="replace")
 
 

@@ -113,7 +113,10 @@ def collect_patches(deployer: Deployer, directory: str, tree: Tree) -> Build:
 def _edit(
     content: dict[str, Any], deployer: Deployer, directory: str, tree: Tree
 ) -> dict[str, Any]:
-    """Both controllers edit the kustomization, so their prefix replaces its own."""
+    """Apply a Flux or Argo CD object's overrides to a kustomization.
+
+    Both controllers edit the kustomization itself, so their prefix replaces its own.
+    """
     components = [
         name
         for name in deployer.components

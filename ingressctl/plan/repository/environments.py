@@ -99,7 +99,10 @@ def _get_cluster_folder(item: Document) -> str:
 
 
 def _list_labels(item: Document | Unrendered) -> tuple[str, ...]:
-    """The "@" keeps a cluster apart from a directory of the same name."""
+    """Return the directories and the cluster that can name an environment.
+
+    The "@" keeps a cluster apart from a directory of the same name.
+    """
     return (*item.location, f"@{item.cluster}")
 
 

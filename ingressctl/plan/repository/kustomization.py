@@ -163,7 +163,10 @@ class Build:
         return any(_DEFINITION_KIND in data for data in (settings, *others))
 
     def _needs_schema(self) -> bool:
-        """Parsing Kubernetes' schema takes most of kustomize's time, and only merges need it."""
+        """Return whether kustomize needs Kubernetes' OpenAPI schema for this build.
+
+        Parsing Kubernetes' schema takes most of kustomize's time, and only merges need it.
+        """
         return any(
             any(map(content.get, ("openapi", *_PLUGIN_FIELDS)))
             or any(p.may_merge_built_in_kind() for p in patches.read(content, name, self.files))
@@ -189,7 +192,10 @@ def parse(data: bytes) -> dict[str, Any] | None:
 
 @lru_cache(maxsize=4096)
 def _load_first(data: bytes) -> Any:
-    """Cached, because each overlay reads its bases, in the baseline and in the input."""
+    """Parse a file and return its first non-empty document.
+
+    The result is cached, because each overlay reads its bases, in the baseline and in the input.
+    """
     documents = [item.value for item in yaml_parser.load(encoding.to_utf8(data)) if item.value]
     return documents[0] if documents else None
 
@@ -244,7 +250,10 @@ def _to_list(value: Any) -> list[Any]:
 
 
 def _to_relative(path: str, directory: str) -> str:
-    """The leading dot keeps kustomize from taking the path for a URL."""
+    """Make a path relative to a directory, starting with `./`.
+
+    The leading dot keeps kustomize from taking the path for a URL.
+    """
     if path.startswith(directory + os.sep):
         return f".{path.removeprefix(directory)}"
     return f"./{os.path.relpath(path, directory)}"

@@ -68,7 +68,7 @@ class Unit:
 
     @property
     def digest(self) -> bytes:
-        """A hash of everything that decides the unit's objects."""
+        """The hash of everything that determines the unit's objects."""
         build = self.build
         settings: list[object] = [*build.kustomizations.values(), self.deployer]
         settings += (release.values for release in build.releases)

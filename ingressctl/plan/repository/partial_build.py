@@ -103,7 +103,10 @@ def _build_stand_in(name: str, patch: Patch) -> dict[str, Any]:
 
 
 def _select_stand_in(patch: Patch, stand_ins: Mapping[str, Raw]) -> Raw:
-    """The labels of the real ConfigMap are unknown, so select its stand-in by name."""
+    """Make a patch select the placeholder for a ConfigMap by name.
+
+    The labels of the real ConfigMap are unknown.
+    """
     name = _get_config_name(patch)
     if name not in stand_ins:
         return patch.entry

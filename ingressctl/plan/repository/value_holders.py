@@ -59,7 +59,10 @@ class ValueHolders:
         return flux_values.select_holders(referrer.neighbors, "ConfigMap", name, referrer.namespace)
 
     def _list_nearest(self, name: str, referrer: Referrer) -> list[Raw]:
-        """Each cluster tends to have its own ConfigMap of a name, in a folder named after it."""
+        """Return the ConfigMaps of a name whose path shares the most folders with the referrer.
+
+        Each cluster tends to have its own ConfigMap of a name, in a folder named after it.
+        """
         by_likeness: dict[int, list[Raw]] = {}
         for path, obj in self._iter_written("ConfigMap", name, referrer.namespace):
             shared = set(referrer.location).intersection(path.split(os.sep))
@@ -68,7 +71,7 @@ class ValueHolders:
 
     @cached_property
     def _builds(self) -> dict[str, Build]:
-        """A build that includes each kustomization, by the latter's directory."""
+        """The builds, by the directory of each kustomization that they include."""
         return {directory: top.build for top in self.tops for directory in top.build.kustomizations}
 
     def list_unread(self, kind: str, name: str, keys: Collection[str], namespace: str) -> list[Any]:

@@ -289,7 +289,10 @@ def _has_knative_gateway_settings(reader: Reader) -> bool:
 
 
 def _map_kourier_services(reader: Reader) -> dict[str, str]:
-    """Kourier's manifests, the operator and OpenShift each install it in another namespace."""
+    """Map each possible DNS name of Kourier's Services to its gateway.
+
+    Kourier's manifests, the operator and OpenShift each install it in a different namespace.
+    """
     if not is_in_use("kourier", reader):
         return {}
     settings = reader.settings

@@ -97,7 +97,7 @@ def _list_ingress_hosts(spec: Mapping[str, Any]) -> Iterator[str]:
 
 
 def _list_http_proxy_hosts(spec: Mapping[str, Any]) -> Iterator[str]:
-    """Any root may include an HTTPProxy that has no host."""
+    """Yield an HTTPProxy's host, or any host if it has none, since any root may include it."""
     yield (spec.get("virtualhost") or {}).get("fqdn") or ANY_HOST
 
 

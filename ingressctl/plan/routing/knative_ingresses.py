@@ -60,7 +60,11 @@ def emit_proxy_routes(
 
 
 def _is_left_to_kourier(obj: Raw, reader: Reader) -> bool:
-    """Without an installation to read, every class counts as served, so go by the set-up."""
+    """Return whether Kourier itself serves a KIngress, and not ingressctl.
+
+    The set-up decides, because without an installation to read, every ingress class counts as
+    served.
+    """
     settings = reader.settings
     is_unprotected = kserve_controller.is_left_unprotected(obj, reader.snapshot, settings)
     return is_unprotected or not settings.controller.routes.has_providers

@@ -47,7 +47,7 @@ def list_templates(reader: Reader, namespace: str | None = None) -> tuple[PodTem
 
 
 def _iter_workloads(reader: Reader, namespace: str | None) -> Iterator[Raw]:
-    """A workload that another controller will create or update is also listed as predicted."""
+    """Yield a namespace's workloads, and those that other controllers will create or update."""
     for kind in _WORKLOAD_KINDS:
         yield from reader.list(kind, namespace)
     for kind, source in registry.BY_KIND.items():

@@ -196,7 +196,10 @@ def build_tables(
 def _reconcile_foreign(
     done: Container[Ref], reader: Reader, now: datetime
 ) -> dict[Ref, pipeline.ReconcileResult]:
-    """An LLMInferenceService has no record of its xDS routes, so they are derived again."""
+    """Reconcile the LLMInferenceServices that list models and have no result yet.
+
+    They have no record of their xDS routes, so those are derived again.
+    """
     snapshot, reconcile = reader.snapshot, pipeline.SOURCES[LLM_INFERENCE_SERVICE]
     return {
         ref_of(obj): pipeline.reconcile_one(
@@ -240,7 +243,11 @@ def _build_table(
 
 @lru_cache(maxsize=2)
 def _build_from_routes(provider: TableBuilder, routes: tuple[Route, ...]) -> Table:
-    """Keep the tables before and after a change, which several parts of a preview need."""
+    """Build a provider's route table.
+
+    The result is cached, because several parts of a preview need the tables before and after a
+    change.
+    """
     return provider.build_table(routes)
 
 

@@ -62,7 +62,10 @@ def _read_host(host: VirtualHost, reader: Reader, context: CheckContext) -> Iter
 
 
 def _find_service(rule: TableRule, route: Raw, reader: Reader, context: CheckContext) -> Ref | None:
-    """Under `--compat kserve`, a service's own routes have no label."""
+    """Return the InferenceService or graph behind a rule, from its owner or its labels.
+
+    Under `--compat kserve`, a service's own routes have no label.
+    """
     owner = context.get_owner(rule.source)
     if owner.group_kind in route_labels.BY_KIND:
         return owner

@@ -50,7 +50,7 @@ def compute_routes(
 
 
 def _replace_istios_gateway(overlaid: Overlay, settings: Settings) -> Overlay:
-    """Let the local Envoy stand in for Istio's local gateway, so that a canary gets its alias."""
+    """Replace Istio's local gateway with the local Envoy, so that a canary gets its alias."""
     reader = Reader(overlaid.snapshot, settings, providers={})
     ingress = configuration.load_ingress_or_default(reader)
     stock = configmaps.KSERVE_DEFAULTS["ingress"]["localGatewayService"]

@@ -97,7 +97,10 @@ def _has_name_conflict(steps: tuple[ReconcileResult, ...]) -> bool:
 
 
 def _is_same_manifest(new: Raw | None, old: Raw | None) -> bool:
-    """The simulated API server numbers the first generation of Knative's objects."""
+    """Return whether two manifests are equal, apart from an added `generation: 1`.
+
+    The simulated API server adds that to Knative's objects.
+    """
     if new is None or old is None:
         return False
     return new == old or new == {**old, "metadata": {"generation": 1, **old["metadata"]}}

@@ -71,7 +71,10 @@ def admit(overlaid: Overlay, settings: Settings) -> Admission:
 def _add_rollout_verdict(
     item: InputObject, result: ReviewResult, overlaid: Overlay, settings: Settings
 ) -> ReviewResult:
-    """Play the webhooks of rollout plans. Their own refusal says more than the cluster's copy."""
+    """Simulate the webhooks of rollout plans.
+
+    Their refusal replaces the cluster's copy of it, which has less detail.
+    """
     predictor = kserve_controller.find_rollout_prediction(settings)
     is_invalid = result.rejections and item.ref not in overlaid.verdicts
     if predictor is None or is_invalid or item.obj == item.before:
@@ -88,7 +91,7 @@ def _add_rollout_verdict(
 def _find_refusals(
     item: InputObject, result: ReviewResult, overlaid: Overlay, settings: Settings
 ) -> tuple[Finding, ...]:
-    """Play the webhook's refusal of a harmful edit, unless the cluster has admitted the edit."""
+    """Simulate the webhook's refusal of a harmful edit, unless the cluster has admitted it."""
     verdict = overlaid.verdicts.get(item.ref)
     is_decided = not verdict.rejections if verdict else bool(result.rejections)
     if is_decided or item.before is None or item.obj == item.before:

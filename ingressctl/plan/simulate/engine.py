@@ -264,9 +264,10 @@ def _is_left_out(obj: Raw, settings: Settings) -> bool:
 def _assume_new_specs_ready(
     settings: Settings, changes: ChangeSet, before: Snapshot, after: Snapshot
 ) -> Settings:
-    """No cluster has reported on the objects that a pass created or changed.
+    """Mark the objects that a pass created or changed, so that they are assumed to be ready.
 
-    Nor is a ready KIngress probed when its routes change, as they do for the second hop.
+    No cluster has reported on them. A ready KIngress whose routes change, as they do for the second
+    hop, is marked too, because nothing probes it.
     """
     written = filter(None, map(after.get, changes.refs))
     fresh = [ref_of(obj) for obj in written if serving_storage.has_new_spec(obj, before)]

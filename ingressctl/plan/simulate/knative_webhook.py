@@ -24,7 +24,10 @@ def rejects_update(obj: Raw, snapshot: Snapshot, settings: Settings) -> bool:
 
 
 def rejects_change(stored: Raw, obj: Raw, snapshot: Snapshot, settings: Settings) -> bool:
-    """Like `rejects_update`, for an earlier version that the snapshot need not have."""
+    """Return whether Knative's webhook would reject the change from `stored` to `obj`.
+
+    Unlike in `rejects_update`, the snapshot need not have the earlier version.
+    """
     if controller_ref(stored) is None:
         return False
     if get_mapping(obj, "spec", "template") == get_mapping(stored, "spec", "template"):

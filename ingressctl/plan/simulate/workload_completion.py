@@ -151,7 +151,7 @@ class _Cluster:
         yield from self._iter_leftovers(simulation)
 
     def _iter_started_workloads(self, simulation: Simulation, reader: Reader) -> Iterator[Raw]:
-        """Play Kubernetes and Knative for each workload that differs from its previous version."""
+        """Simulate Kubernetes and Knative for each workload that has changed."""
         for desired in (*self._iter_children(simulation), *self._iter_inputs()):
             ref = ref_of(desired)
             stored = reader.get(ref) or desired
@@ -209,7 +209,7 @@ class _Cluster:
                 yield updated
 
     def _iter_accepted_routes(self, simulation: Simulation) -> Iterator[Raw]:
-        """Play the gateway, because a new address is published only once routes are accepted."""
+        """Yield new routes as accepted, because an address is published only after that."""
         for step in simulation.steps:
             if self._base.assumes_ready(step.ref) or not self._edits.affects(step):
                 continue

@@ -74,7 +74,10 @@ def find_revision_owner(ref: Ref, reader: Reader) -> Raw | None:
 
 
 def _iter_selected(selector: Mapping[str, str], namespace: str, reader: Reader) -> Iterator[Raw]:
-    """Yield what a user's own Service selects. Files have no Deployments, so also go by labels."""
+    """Yield the workloads and owners that a user's own Service selects.
+
+    Files have no Deployments, so the labels in the selector identify owners too.
+    """
     if not selector:
         return
     refs = [template.ref for template in pod_templates.find(selector, reader, namespace)]

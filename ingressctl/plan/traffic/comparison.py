@@ -193,7 +193,7 @@ class _Comparison:
         ]
 
     def _select_gateways(self, host: str, found: _Gateways) -> _Gateways:
-        """Leave out the gateways whose responses for a host are no URL of anyone."""
+        """Drop the gateways that match a host only through a wildcard that does not publish it."""
         old, new = found.old, found.new
         # What a wildcard answers for a model's own host is no URL of the wildcard's owner.
         if self._is_models_host(self.after, self.before, host):
@@ -519,7 +519,10 @@ def _compare_destinations(old: Destination, new: Destination) -> Iterator[Effect
 
 
 def _compare_backends(old: Shares, new: Shares) -> Effect:
-    """Call it a shift of weights if backends are only added or only removed."""
+    """Describe a change of backends.
+
+    It counts as a shift of weights if backends are only added or only removed.
+    """
     old_names, new_names = dict(old).keys(), dict(new).keys()
     has_common = not old_names.isdisjoint(new_names)
     if has_common and (old_names <= new_names or new_names <= old_names):

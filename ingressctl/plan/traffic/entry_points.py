@@ -154,7 +154,10 @@ def _get_sort_key(point: EntryPoint) -> tuple[bool, Ref, str]:
 
 
 def _omit_other_services(services: Collection[Ref], reader: Reader) -> Reader:
-    """Save reading the routes of other InferenceServices, which lead only to their own pods."""
+    """Return a reader without other InferenceServices' objects, which saves reading them.
+
+    Their routes lead only to their own pods.
+    """
     snapshot = reader.snapshot
     others = [
         ref for ref in map(ref_of, snapshot.list(inferenceservices.KIND)) if ref not in services
@@ -231,7 +234,7 @@ class _Finder:
     def _iter_requests(
         self, pattern: str, virtual_host: VirtualHost
     ) -> Iterator[tuple[Request, str]]:
-        """Yield the requests that tell a host's rules apart at each public listener, with URLs."""
+        """Yield the requests that distinguish a host's rules at each public listener, with URLs."""
         gateways = self._state.list_gateways(virtual_host, is_public=True)
         if not gateways:
             return
@@ -289,7 +292,7 @@ class _Finder:
             yield self._build_point(arrival, ref, address)
 
     def _iter_mapped(self, mapping: Raw) -> Iterator[EntryPoint]:
-        """Go by the spec of a DomainMapping whose routes are neither stored nor predicted."""
+        """Yield a DomainMapping's entry points from its spec, if its routes are unknown."""
         ref, fields = ref_of(mapping), get_mapping(mapping, "spec", "ref")
         group = group_of(get_text(fields, "apiVersion"))
         target = Ref(group, get_text(fields, "kind"), ref.namespace, get_text(fields, "name"))

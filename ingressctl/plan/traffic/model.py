@@ -67,7 +67,7 @@ class Destination(Value, frozen=True):
 
     @property
     def address(self) -> str:
-        """The name that tells the first gateway from all others."""
+        """The name that distinguishes the first gateway from all others."""
         return f"{self.gateway} ({self.provider})" if self.provider else self.gateway
 
 

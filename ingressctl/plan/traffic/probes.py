@@ -139,7 +139,7 @@ def _collect_paths(matches: tuple[TableMatch, ...], index: RuleIndex) -> list[st
 def _find_fitting(
     path: str, matches: tuple[TableMatch, ...], index: RuleIndex, model_paths: frozenset[PathMatch]
 ) -> tuple[int, ...]:
-    """Return the positions of the matches whose conditions a request for the path is given."""
+    """Return the positions of the matches whose conditions are to be tried with this path."""
     near = index.find_by_path(path)
     for_any_path = [position for position in near if not matches[position].match.path]
     for_this_path = [

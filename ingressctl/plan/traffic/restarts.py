@@ -77,7 +77,7 @@ def _is_pinned(service: Raw, before: Snapshot) -> bool:
 
 
 def _describe(workload: Raw, owner: Ref | None, before: Snapshot) -> str:
-    """Say how the new version of a workload replaces its pods."""
+    """Describe how the new version of a workload replaces its pods."""
     ref = ref_of(workload)
     if ref.group_kind == DEPLOYMENT:
         return OUTAGE if _stops_all_pods(workload, before.get(ref) or {}) else _NEW_TEMPLATE

@@ -27,7 +27,7 @@ class DifferenceLog:
         self._body_count = 0
 
     def create_listing(self, request: Request) -> Listing:
-        """Name the file and the position on the line only where the line is not enough."""
+        """Create a listing with the request's line, and its file and item where needed."""
         location: dict[str, Any] = {"line": request.line}
         if request.source:
             location["file"] = request.source
@@ -70,5 +70,5 @@ def _format_line(request: Request) -> bytes:
 
 
 def _open_for_owner_only(path: str, flags: int) -> int:
-    """Requests may hold personal data."""
+    """Open a file with mode 0600, because requests may hold personal data."""
     return os.open(path, flags, 0o600)

@@ -78,7 +78,10 @@ class IdentityCheck:
             )
 
     async def _check_host_routing(self, index: int, request: Request) -> None:
-        """A port-forward to a pod would respond to both tags' hosts, and to any other."""
+        """Raise an error unless the address rejects an unknown host.
+
+        A port-forward to a pod would respond to both tags' hosts, and to any other.
+        """
         control = await self._sender.send(index, request, host="unknown-tag.invalid")
         if control.has_success_status or not control.status:
             reason = "the address does not reject an unknown host, so it may ignore the tag"
@@ -95,7 +98,10 @@ class IdentityCheck:
             )
 
     def _check_command(self, side: Side, command: str) -> None:
-        """A command gets only its port from `up`, so it loads the same model for every revision."""
+        """Raise an error if `up` runs the same command for both versions.
+
+        A command gets only its port from `up`, so it loads the same model for every revision.
+        """
         if self._tags_by_command.setdefault(command, side.tag) != side.tag:
             first, second = (side.backend for side in self.list_observed())
             raise _build_error(

@@ -45,7 +45,7 @@ class Report(NamedTuple):
 
     @property
     def failure(self) -> str:
-        """Why the comparison did not pass, or ""."""
+        """The reason why the comparison did not pass, or ""."""
         reasons = dict.fromkeys((self.verdict.reason, describe_interruption(self.tally)))
         return "; ".join(filter(None, reasons))
 
@@ -135,7 +135,10 @@ def _format_tolerance(tally: Tally, criteria: Criteria) -> Iterator[str]:
 
 
 def _format_location(difference: Mapping[str, Any]) -> str:
-    """The names of a logger's files are long, and differ at their ends."""
+    """Format the file and line of a request, keeping the end of a long file name.
+
+    The names of a logger's files are long, and differ at their ends.
+    """
     source = difference.get("file", "")
     if len(source) > MAX_VALUE_LENGTH:
         source = f"...{source[3 - MAX_VALUE_LENGTH :]}"

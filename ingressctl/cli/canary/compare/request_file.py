@@ -84,7 +84,10 @@ class RequestFile:
             raise CommandError.of("cannot be written", "pass a file in a writable directory", name)
 
     def select_component(self, component: str) -> int:
-        """If a component's logger recorded requests, skip the others'. Return their number."""
+        """Skip the requests that other components logged, if this component logged any.
+
+        Return the number of skipped requests.
+        """
         if component in self._counts:
             self._skipped_components = self._counts.keys() - {component, ""}
         return self._counts.total() - self.count
@@ -99,7 +102,10 @@ class RequestFile:
 
 
 def _join_inline_bodies(values: Sequence[str]) -> Iterator[str]:
-    """Adjacent bodies form one input, as the lines of INGRESSCTL_DATA must."""
+    """Yield each @FILE value, and join adjacent inline bodies into one input.
+
+    The lines of INGRESSCTL_DATA must form one input.
+    """
     for is_file, group in groupby(values, key=lambda value: value.startswith("@")):
         adjacent = list(group)
         yield from adjacent if is_file else ["\n".join(adjacent)]

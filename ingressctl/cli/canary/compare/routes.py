@@ -39,7 +39,7 @@ def select(target: Target, state: Description, share: Share, component: str) -> 
 
 
 def _rank(route: TagRoute) -> tuple[bool, ...]:
-    """Prefer a public route, then the way that clients take, and then the tag header."""
+    """Return a sort key that prefers public routes, the clients' own path, and then the header."""
     return route.is_local, not route.passes_transformer, route.is_direct, not route.header
 
 

@@ -46,7 +46,7 @@ class Side(Record):
 
 
 def assume_up(target: Target) -> Target:
-    """Without a cluster, assume the Envoy of `up`, and the earlier revision that it remembers."""
+    """Assume the Envoy of `up` and its earlier revision, if the target is not in a cluster."""
     context = target.context
     if context.on_cluster:
         return target

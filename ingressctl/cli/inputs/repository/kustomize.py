@@ -83,7 +83,10 @@ def build_copy(build: Build, program: tuple[str, ...], *, enable_helm: bool) -> 
 def _build_staged(
     files: tuple[tuple[str, bytes], ...], root: str, program: tuple[str, ...], enable_helm: bool
 ) -> bytes:
-    """Cached, because most kustomizations are the same in the baseline and in the input."""
+    """Copy the files to a temporary folder, and run kustomize there.
+
+    The result is cached, because most kustomizations are the same in the baseline and in the input.
+    """
     with tempfile.TemporaryDirectory() as copy:
         try:
             programs.write_files(copy, files)

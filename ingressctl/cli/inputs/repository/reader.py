@@ -31,7 +31,10 @@ class Repository:
         settings: ReadSettings,
         baseline: UnitIndex | None,
     ) -> None:
-        """`files` maps files to their folders. Raises CommandError."""
+        """Select the deployed units of a repository.
+
+        `files` maps files to their folders. Raises CommandError.
+        """
         self.files, self.tree, self.settings = files, tree, settings
         self._layout = layout.divide(files, tree, settings)
         self._names = {_get_name(path, folder) for path, folder in files.items()}

@@ -20,7 +20,10 @@ class WorkTree:
     """The file system. In a Git repository, only its files can be referred to, except ``.git``."""
 
     def __init__(self, folders: Iterable[str], known: Mapping[str, bytes]) -> None:
-        """`known` has the files that the user passed, wherever their links lead."""
+        """Find the Git root of each folder.
+
+        `known` has the files that the user passed, wherever their links lead.
+        """
         self._names = {os.path.abspath(name): name for name in folders}
         self._roots = {folder: find_git_root(folder) for folder in self._names}
         self._files: dict[str, bytes | None] = dict(known)

@@ -114,7 +114,7 @@ def _compare_shifted_rule(
 def _compare_steps(
     owner: Ref, changes: Sequence[TrafficChange], traffic: TrafficReport
 ) -> Iterator[Row]:
-    """Yield the targets of a graph's changed nodes, which say more than its router does."""
+    """Yield the targets of a graph's changed nodes, which are more informative than its router."""
     for shift in graph_shares.list_shifts(owner, traffic.before.reader, traffic.after.reader):
         old, new = dict(shift.before), dict(shift.after)
         models = route_diff.compare_models(changes, traffic)

@@ -210,7 +210,10 @@ def _list_public_hosts(route: Route) -> Mapping[GatewayRef, list[str]]:
 
 
 def _expects_https(route: Route, listeners: tuple[TlsListener, ...], outcome: Outcome) -> bool:
-    """An https URL alone is no evidence, because a load balancer in front may terminate TLS."""
+    """Return whether the gateway is meant to terminate TLS for a route.
+
+    An https URL alone is no evidence, because a load balancer in front may terminate TLS.
+    """
     return bool(
         route.tls or route.https_redirect or (listeners and "url" in (outcome.status or ()))
     )

@@ -45,7 +45,7 @@ def check(context: CheckContext) -> Iterator[Finding]:
 
 
 def _identify(entry: str, reader: Reader) -> Implementation:
-    """Go by the Gateway's class, or by the settings if that says nothing."""
+    """Return a Gateway's implementation, from its GatewayClass or else from the settings."""
     found = implementations.load_class(entry, reader).implementation
     if found.name:
         return found
@@ -71,7 +71,10 @@ def _check_backends(
 
 
 def _count_rules(route: Raw, entry: str, listeners: ListenerCache, reader: Reader) -> int:
-    """Each match needs a rule for each host and port at which the route is attached."""
+    """Count the load balancer rules that an HTTPRoute needs.
+
+    Each match needs a rule for each host and port at which the route is attached.
+    """
     places = {
         (attached.port, host)
         for attached in route_attachment.attach_route(route, reader=reader, cache=listeners)

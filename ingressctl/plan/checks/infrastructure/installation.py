@@ -126,7 +126,10 @@ def _check_watched(installation: Installation, context: CheckContext) -> Iterato
 
 
 def _check_llm_services(installation: Installation, context: CheckContext) -> Iterator[Finding]:
-    """A simulation publishes an LLMInferenceService even if no controller watches the kind."""
+    """Report LLMInferenceServices that list models, if no controller watches that kind.
+
+    A simulation would publish them anyway.
+    """
     found = installation.controllers
     if found and not any(LLM_SERVICES in controller.features for controller in found):
         for _, obj in context.list_objects(LLM_INFERENCE_SERVICE):
@@ -223,7 +226,10 @@ def _check_webhook_services(installation: Installation, context: CheckContext) -
 
 
 def _lacks_backend(service: Raw, slices: tuple[Raw, ...] | None, context: CheckContext) -> bool:
-    """Without the EndpointSlices, only the Deployments that the Service selects can tell."""
+    """Return whether a Service has no ready endpoint.
+
+    Without EndpointSlices, the Deployments that it selects are used instead.
+    """
     ref, selector = ref_of(service), get_spec(service).get("selector")
     if not selector:
         return False

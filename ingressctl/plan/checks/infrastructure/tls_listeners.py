@@ -115,7 +115,10 @@ def _iter_listeners(gateway: Raw, snapshot: Snapshot) -> Iterator[TlsListener]:
 
 
 def _is_cloud_gateway(gateway: Raw, snapshot: Snapshot) -> bool:
-    """The load balancers of AWS and GKE can take certificates from the cloud's own store."""
+    """Return whether a Gateway is a load balancer of AWS or GKE.
+
+    Those can take certificates from the cloud's own store.
+    """
     name = get_text(gateway, "spec", "gatewayClassName")
     controller = get_text(snapshot.get(Ref(*GATEWAY_CLASS, "", name)), "spec", "controllerName")
     return re.search(r"\b(alb|amazon|aws|gke)\b", controller or name) is not None
@@ -132,9 +135,10 @@ def _iter_istio_servers(gateway: Raw, snapshot: Snapshot) -> Iterator[TlsListene
 
 
 def _find_pod_namespace(gateway: Raw, secret: str, snapshot: Snapshot) -> str:
-    """Istio reads credentials from the namespace of the gateway's pods, not of the Gateway.
+    """Return the namespace of an Istio Gateway's pods, from which Istio reads its credentials.
 
-    Without the Service of those pods, the only Secret or Certificate of that name shows it.
+    If the Service of those pods is unknown, use the namespace of the only Secret or Certificate
+    with that name.
     """
     selector = (get_spec(gateway).get("selector") or {}).items()
     namespaces = [

@@ -46,7 +46,10 @@ def check(context: CheckContext) -> Iterator[Finding]:
 
 
 def _is_alias(ref: Ref, context: CheckContext) -> bool:
-    """With Istio or Kourier, Knative gives each of its Services an ExternalName Service."""
+    """Return whether a Service is, or will be, of type ExternalName.
+
+    With Istio or Kourier, Knative gives each of its Services an ExternalName Service.
+    """
     if (obj := context.snapshot.get(ref)) is not None:
         return is_alias(obj)
     network = context.get_knative_setting("config-network", "ingress-class", "istio")

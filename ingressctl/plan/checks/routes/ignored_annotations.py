@@ -54,7 +54,11 @@ def check(context: CheckContext) -> Iterator[Finding]:
 
 
 def _list_candidates(obj: Raw, reader: Reader) -> list[str]:
-    """Protections have findings of their own, unless keys or JWTs have taken their place."""
+    """Return the Ingress annotations to report if a gateway ignores them.
+
+    Protective annotations have findings of their own, unless API keys or JWTs have taken their
+    place.
+    """
     annotations = ingress_protections.collect_annotations(obj, reader)
     keys = sorted(
         key

@@ -68,7 +68,10 @@ def _check_backend(route: Ref, split: WeightedBackend, context: CheckContext) ->
 
 
 def _has_selector(service: Ref, context: CheckContext) -> bool:
-    """A Service without one is an alias of a gateway, which accepts either protocol."""
+    """Return whether a Service has a selector.
+
+    A Service without one is an alias of a gateway, which accepts either protocol.
+    """
     return bool(get_spec(context.snapshot.get(service) or {}).get("selector"))
 
 

@@ -236,7 +236,11 @@ def _list_named_listeners(route: Raw, entry: str) -> list[str]:
 
 
 def _list_ingress_matches(context: CheckContext) -> Iterator[RouteMatch]:
-    """A canary of ingress-nginx has the same match as its main Ingress by design."""
+    """Yield the class, host and path of each Ingress rule.
+
+    Canary Ingresses of ingress-nginx are skipped, because they repeat the main Ingress's match by
+    design.
+    """
     for ref, obj in context.list_objects(INGRESS):
         nginx = ingresses.read_nginx_annotations(obj, context.reader)
         if nginx and nginx.is_on("canary"):
@@ -267,7 +271,10 @@ def _check_duplicate_matches(
 
 
 def _is_rival(loser: RouteMatch, winner: RouteMatch, context: CheckContext) -> bool:
-    """Routes of one owner or of one traffic group repeat a match on purpose."""
+    """Return whether two routes with the same match conflict.
+
+    Routes of one owner or of one traffic group repeat a match on purpose.
+    """
     has_same_owner = context.get_owner(loser.ref) == context.get_owner(winner.ref)
     return not has_same_owner and winner.group_backends.isdisjoint(loser.group_backends)
 

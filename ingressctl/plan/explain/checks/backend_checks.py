@@ -66,7 +66,10 @@ def _find_service(branch: Branch, reader: Reader) -> Ref | None:
 
 
 def _list_gateways(attempt: Attempt, topology: GatewayTopology) -> Iterator[str]:
-    """A cluster-local host that answers at a public gateway is a fault of the local one."""
+    """Yield the gateways that a request enters, and the local ones that should have served it.
+
+    If a cluster-local host ends up at a public gateway, the error is in the local gateway.
+    """
     yield from (entry for entry in (attempt.entry, *attempt.also) if entry != MESH)
     host, domain = attempt.request.bare_host, topology.reader.settings.cluster_domain
     if attempt.entry not in topology.local and naming.is_in_cluster(host, domain):
@@ -132,7 +135,10 @@ def _check_placeholder(route: Ref, ref: Ref, port: int, reader: Reader) -> Itera
 def _check_plain_text(
     attempt: Attempt, route: Ref, service: Ref, port: int, next_gateway: str, reader: Reader
 ) -> Iterator[Finding]:
-    """Istio sends plain text to another gateway, unless a DestinationRule originates TLS."""
+    """Report a route that sends plain text to another gateway's TLS port.
+
+    Istio does so unless a DestinationRule originates TLS.
+    """
     if find_traits(attempt.provider, reader).route_api != "VirtualService":
         return
     used = port or attempt.request.port
@@ -152,7 +158,10 @@ def _check_plain_text(
 def _check_implied_port(
     attempt: Attempt, route: Ref, service: Raw, next_gateway: str, reader: Reader
 ) -> Iterator[Finding]:
-    """For a destination without a port, Istio uses the port on which it received the request."""
+    """Check the port of a destination that names none.
+
+    Istio then uses the port on which it received the request.
+    """
     port, ref = attempt.request.port, ref_of(service)
     if find_traits(attempt.provider, reader).route_api != "VirtualService" or attempt.entry == MESH:
         return

@@ -85,7 +85,7 @@ class Outages:
         return Outage(verdict.policies[0], reason, finding, is_certain=False)
 
     def _check_call(self, backend: Service) -> Outage | None:
-        """Return the outage of the call with which a transformer or an explainer goes on."""
+        """Return the outage of a transformer's or an explainer's call to its predictor."""
         reader, call = self._reader, component_calls.find(backend, self._reader)
         if call is None or knative_services.find_revision_owner(backend.ref, reader.snapshot):
             return None
@@ -115,7 +115,10 @@ class Outages:
 
 
 def _check_headless(service: Ref, port: int, reader: Reader) -> Outage | None:
-    """A client connects to the pods of a headless Service directly, so no port is mapped."""
+    """Return the outage if a URL's port is not one on which a headless Service's pods listen.
+
+    Clients connect to those pods directly, so the Service maps no port.
+    """
     stored = reader.get(service) or {}
     if not is_headless(stored):
         return None

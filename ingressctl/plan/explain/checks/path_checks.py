@@ -80,7 +80,11 @@ def _has_mesh_policies(reader: Reader) -> bool:
 
 
 def _check_retries(hop: Attempt, reader: Reader) -> Iterator[Finding]:
-    """Retries matter only to a request that reaches a backend, and explain no other's failure."""
+    """Report a rule that retries the request.
+
+    Retries matter only if the request reaches a backend, and they do not explain why another
+    request fails.
+    """
     if not (isinstance(hop.answer, Hop) and hop.answer.rule.retries and hop.branches):
         return
     if any(leaf.share and not leaf.status for leaf in iter_leaves(hop)):
@@ -96,7 +100,10 @@ def _check_retries(hop: Attempt, reader: Reader) -> Iterator[Finding]:
 
 
 def _suggest_no_retries(provider: str, rule: TableRule, reader: Reader) -> str:
-    """An HTTPRoute cannot disable retries, and a controller would undo an edit of its route."""
+    """Return the advice for disabling a rule's retries.
+
+    An HTTPRoute cannot disable retries, and a controller would undo an edit of its route.
+    """
     route_api, route = find_traits(provider, reader).route_api, reader.get(rule.source)
     is_generated = route is None or controller_of(route) is not None
     name = rule.name.partition(".match[")[0]

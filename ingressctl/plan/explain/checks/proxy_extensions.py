@@ -37,7 +37,10 @@ def check(pods: Workload, request: Request, reader: Reader, gateway: str = "") -
 
 
 def _has_token(policy: Raw, request: Request) -> bool:
-    """A RequestAuthentication lets a request without a token pass."""
+    """Return whether a request has a header in which a RequestAuthentication looks for a JWT.
+
+    That policy lets a request without a token pass.
+    """
     rules = get_spec(policy).get("jwtRules") or ()
     names = {
         str(header.get("name")).lower()

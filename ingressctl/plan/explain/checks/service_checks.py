@@ -126,12 +126,18 @@ def is_similar(selector: Mapping[str, str], template: PodTemplate) -> bool:
 
 
 def _extends(one: str, other: str) -> bool:
-    """`wiki-db` is another application than `wiki`, and no misspelling of it."""
+    """Return whether one name is the other plus a suffix.
+
+    For example, `wiki-db` is another application than `wiki`, and not a misspelling of it.
+    """
     return one.startswith(f"{other}-") or other.startswith(f"{one}-")
 
 
 def _check_target_port(service: Raw, port: int, selected: list[PodTemplate]) -> Iterator[Finding]:
-    """A pod may listen on a port that it does not declare, but a name must be declared."""
+    """Report a `targetPort` that the selected pods do not have.
+
+    A pod may listen on a port that it does not declare, but a name must be declared.
+    """
     target = get_target_port(service, port)
     declared = [item for template in selected for item in template.ports]
     field = "name" if isinstance(target, str) else "containerPort"

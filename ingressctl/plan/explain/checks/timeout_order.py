@@ -62,7 +62,10 @@ def check_callers(leaf: Leaf, snapshot: Snapshot) -> Iterator[Finding]:
 
 
 def _may_call_models(leaf: Leaf, snapshot: Snapshot) -> bool:
-    """Rule out predictors by their names, which saves finding the owner of most backends."""
+    """Return whether a backend may be a transformer, an explainer or a graph's router.
+
+    Ruling out predictors by name saves finding the owner of most backends.
+    """
     if (target := leaf.service) is None:
         return False
     is_caller = any(caller in target.name for caller in hop_timeouts.CALLERS)

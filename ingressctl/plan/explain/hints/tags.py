@@ -79,7 +79,10 @@ def _explain_unread_header(
     routes: Sequence[TagRoute],
     declared: Sequence[str],
 ) -> Hint | None:
-    """KServe passes the header on to Knative, which reads it only behind a feature flag."""
+    """Return a hint for a tag header that nothing reads.
+
+    KServe passes the header on to Knative, which reads it only behind a feature flag.
+    """
     if selector.tag not in declared:
         return _explain_unknown(service.ref, selector.tag, declared)
     tagged = tag_components.list_tagged(service, selector.tag, routes)

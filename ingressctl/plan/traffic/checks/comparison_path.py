@@ -145,7 +145,10 @@ def _get_port(hop: _Hop) -> int:
 
 
 def _check_network(owner: Ref, hop: _Hop, service: Ref, reader: Reader) -> Finding | None:
-    """A block is only a warning, because not every cluster enforces NetworkPolicies."""
+    """Report a NetworkPolicy that blocks one connection of a comparison.
+
+    It is only a warning, because not every cluster enforces NetworkPolicies.
+    """
     if hop.target.name == _ACTIVATOR:
         servers = [connection_ends.find_activator_server(reader)]
     else:

@@ -73,7 +73,10 @@ def _suggest_timeout(context: CheckContext) -> str:
 
 
 def _check_timeout(rule: TableRule, context: CheckContext) -> Iterator[Finding]:
-    """A route that the user wrote may well rely on the default."""
+    """Report a generated rule to which Envoy Gateway's default timeout applies.
+
+    A route that the user wrote may well rely on the default.
+    """
     if rule.timeout_origin != behavior.DEFAULT_TIMEOUT_ORIGIN or rule.status:
         return
     route, owner = context.snapshot.get(rule.source) or {}, context.get_owner(rule.source)
@@ -91,7 +94,10 @@ def _check_timeout(rule: TableRule, context: CheckContext) -> Iterator[Finding]:
 def _check_grpc(
     rules: list[TableRule], topology: GatewayTopology, context: CheckContext
 ) -> Iterator[Finding]:
-    """Envoy Gateway uses HTTP/2 only for a port that declares it, or if a policy says so."""
+    """Report a gRPC service whose local gateway's Service does not declare HTTP/2.
+
+    Envoy Gateway uses HTTP/2 only for a port that declares it, or if a policy says so.
+    """
     if any(
         get_spec(policy).get("useClientProtocol")
         for policy in context.snapshot.list(policies.BACKEND_TRAFFIC)

@@ -109,7 +109,7 @@ def check(
 
 
 def _is_intended(point: EntryPoint, reader: Reader) -> bool:
-    """Return whether the way leads through a graph that its owner has labeled `exposed`."""
+    """Return whether an entry point leads through a graph that its owner has labeled `exposed`."""
     graphs = (reader.get(ref) or {} for ref in point.graphs if ref != point.service)
     return any(
         is_marked_exposed(graph) and not is_restricted(ref_of(graph), reader) for graph in graphs
@@ -124,7 +124,10 @@ def _list_urls(addresses: set[str], owner: Raw | None) -> str:
 
 
 def _suggest_closing(service: Ref, reader: Reader) -> str:
-    """Name the label that KServe reads, and the objects that it leaves in any case."""
+    """Return the advice for making a service private.
+
+    It names the label that KServe reads, and the routes that KServe does not delete.
+    """
     obj = reader.get(service) or {}
     if read_mode(get_mapping(obj, "status")) != "Standard":
         if has_knative_local_label(obj):
@@ -145,7 +148,10 @@ def _suggest_closing(service: Ref, reader: Reader) -> str:
 
 
 def _suggest_for_labeled(obj: Raw, reader: Reader) -> str:
-    """In Knative mode, KServe leaves public only what it no longer manages, or cannot update."""
+    """Return the remedy for an object that is labeled private but is still exposed.
+
+    In Knative mode, KServe leaves public only what it no longer manages, or cannot update.
+    """
     service = inferenceservices.parse_lenient(obj)
     if service is None:
         return _STALLED_GRAPH
@@ -182,7 +188,7 @@ def _can_protect(graph: Ref, reader: Reader) -> bool:
 
 
 def _find_private_part(point: EntryPoint, reader: Reader) -> Ref | None:
-    """Return the private service that a way leads to, or else a private tag's placeholder."""
+    """Return the private service behind an entry point, or else a private tag's placeholder."""
     if _is_private(point.service, reader) or _is_private(point.workload, reader):
         return point.service
     return point.placeholder

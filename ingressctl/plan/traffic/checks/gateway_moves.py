@@ -143,7 +143,10 @@ def _is_https_redirect(destination: Destination) -> bool:
 def _report_settings(
     address: _Address, ingress_class: str, hosts: _Hosts, before: RoutingState
 ) -> Iterator[Finding]:
-    """Another class may belong to the same controller, and then has the same ConfigMap."""
+    """Report the protections in an Ingress controller's ConfigMap that the new gateway lacks.
+
+    Another class may belong to the same controller, and then has the same ConfigMap.
+    """
     found = list(controller_settings.iter_protections(ingress_class, before.reader))
     if address.provider == "ingress":
         kept = list(controller_settings.iter_protections(address.gateway, before.reader))
@@ -159,7 +162,10 @@ def _report_settings(
 
 
 def _report(code: str, hosts: _Hosts, **arguments: str) -> Iterator[Finding]:
-    """Each owner gets a finding, so that it can ignore only its own. They are printed as one."""
+    """Yield the same finding for each owner of the hosts.
+
+    Each owner can then ignore only its own. They are printed as one.
+    """
     listed = format_list(list(hosts), MAX_LISTED)
     for owner in dict.fromkeys(hosts.values()):
         yield Finding.of(code, owner, hosts=listed, **arguments)

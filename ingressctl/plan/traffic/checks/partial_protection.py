@@ -34,7 +34,10 @@ def _find_security_policy(endpoint: Endpoint, reader: Reader) -> Ref | None:
 
 
 def _find_authorization_policy(endpoint: Endpoint, reader: Reader) -> Ref | None:
-    """A policy on the service's own pods covers every endpoint, unless it admits the gateway."""
+    """Return the AuthorizationPolicy that restricts an endpoint, at the gateway or at the pods.
+
+    A policy on the service's own pods covers every endpoint, unless it admits the gateway.
+    """
     service = endpoint.service
     request = Request("POST", endpoint.host, f"{endpoint.path.rstrip('/')}/v1/models/m:predict", {})
     is_http_route = kind_of(endpoint.route) == HTTP_ROUTE

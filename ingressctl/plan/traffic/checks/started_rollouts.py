@@ -44,6 +44,9 @@ def check(before: Snapshot, after: Simulation) -> Iterator[Finding]:
 
 
 def _is_retried(previous: Progress, progress: Progress) -> bool:
-    """A progress without a model matches only that of the same attempt."""
+    """Return whether a rollout is a new attempt, or follows a rollback.
+
+    A progress without a model matches only that of the same attempt.
+    """
     has_new_attempt = bool(previous.model) and previous.attempt != progress.attempt
     return has_new_attempt or previous.phase == "RolledBack"

@@ -120,7 +120,10 @@ def list_written(context: CheckContext, include: Filter) -> Iterator[TracedUrl]:
 
 
 def _is_generated(obj: Raw) -> bool:
-    """The model host's route to the second hop is shared, and so has no controller."""
+    """Return whether a controller generated a route.
+
+    The model host's route to the second hop is shared, so it has a label instead of an owner.
+    """
     return bool(controller_of(obj)) or envoy_hop.LABEL in labels_of(obj)
 
 

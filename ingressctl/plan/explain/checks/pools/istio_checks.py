@@ -32,7 +32,10 @@ _SKIP_VERIFY = "trafficPolicy.tls: {mode: SIMPLE, insecureSkipVerify: true}"
 
 
 def check_tls(pool: Pool, entry: str, reader: Reader) -> Iterator[Finding]:
-    """The stock pickers serve TLS with a self-signed certificate, but Istio sends plain text."""
+    """Report a mismatch between the TLS settings of Istio and of a pool's endpoint picker.
+
+    The stock pickers serve TLS with a self-signed certificate, but Istio sends plain text.
+    """
     if pool.picker is None or not reader.exists(pool.picker):
         return
     host = internal_host(pool.picker.name, pool.ref.namespace, reader.settings.cluster_domain)

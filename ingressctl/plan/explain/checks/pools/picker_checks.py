@@ -38,7 +38,10 @@ def check(pool: Pool, reader: Reader) -> Iterator[Finding]:
 
 
 def check_sharing(pools: Iterable[Pool], reader: Reader) -> Iterator[Finding]:
-    """A picker watches one pool. A pool and its twin in the older API group count as one."""
+    """Report pools that share an endpoint picker, which can watch only one.
+
+    A pool and its copy in the older API group count as one.
+    """
     first: dict[tuple[Ref, int], Pool] = {}
     for pool in pools:
         other = first.setdefault((pool.picker, pool.picker_port), pool) if pool.picker else pool
@@ -54,7 +57,10 @@ def check_sharing(pools: Iterable[Pool], reader: Reader) -> Iterator[Finding]:
 
 
 def _has_workload(pool: Pool, reader: Reader) -> bool:
-    """Files with the picker's pods are meant to have its Service too."""
+    """Return whether the input has the pods of a pool's picker.
+
+    If it does, it should have the picker's Service too.
+    """
     return any(
         (pool.picker and template.ref.name == pool.picker.name)
         or pod_templates.get_flag(template, "pool-name") == pool.ref.name

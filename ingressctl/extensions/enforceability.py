@@ -64,7 +64,10 @@ def check_provider(access: Access, owner: Ref, provider: str, reader: Reader) ->
 
 
 def check_class(access: Access, owner: Ref, ingress_class: str, reader: Reader) -> Finding | None:
-    """Like `check_provider`, for a Knative ingress class, which another controller may serve."""
+    """Report an access policy that a Knative ingress class cannot enforce.
+
+    Another controller may serve that class.
+    """
     if provider := adapter_registry.find_class_provider(ingress_class, reader):
         return check_provider(access, owner, provider, reader)
     similar = adapter_registry.find_class_translator(ingress_class, reader)

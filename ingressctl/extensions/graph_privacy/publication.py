@@ -67,14 +67,18 @@ def _is_tolerated(item: Restriction, stored: StepRecord | None, *, is_published:
 
 
 def is_decided(graph: Raw, reader: Reader) -> bool:
-    """Return whether the graph's own settings say who may call it."""
+    """Return whether the graph's own settings decide who may call it."""
     if cluster_local.is_marked_exposed(graph) or cluster_local.is_marked_private(graph):
         return True
     return policy.requires_credentials(graph) or restrictions.has_local_domain(graph, reader)
 
 
 def has_private_parent(obj: Raw, reader: Reader) -> bool:
-    """Like `cluster_local.has_private_parent`, but a graph may also be private for its steps."""
+    """Return whether the object belongs to a private service or graph.
+
+    Unlike `cluster_local.has_private_parent`, this includes a graph that is private because of its
+    steps.
+    """
     if cluster_local.has_private_parent(obj, reader):
         return True
     graph = _find_graph(obj, reader) if cluster_local.reads_parents(reader) else None
@@ -85,7 +89,10 @@ def has_private_parent(obj: Raw, reader: Reader) -> bool:
 
 
 def _find_graph(obj: Raw, reader: Reader) -> Raw | None:
-    """KServe does not label a router's Knative Service, so only its owner shows the graph."""
+    """Return the InferenceGraph that an object belongs to, if any.
+
+    KServe does not label a router's Knative Service, so only its owner shows the graph.
+    """
     owner = route_labels.find_owner(obj)
     if owner is None:
         name = labels_of(obj).get(keys.SERVICE, "")

@@ -71,7 +71,10 @@ def has_new_restricted_call(graph: Raw, reader: Reader) -> bool:
 
 
 def _list_calls(graph: Raw, reader: Reader) -> list[Target]:
-    """Routers keep calling a step that has left the spec, until they are replaced."""
+    """Return the targets that a graph calls now, or that its running routers still call.
+
+    Routers keep calling a step that has left the spec, until they are replaced.
+    """
     current = () if limits.find_violation(graph) else record.list_targets(graph)
     stored = record.read(graph) if reader.snapshot.is_live else None
     return list(dict.fromkeys((*current, *(stored.calls if stored else ()))))
@@ -190,7 +193,10 @@ def _is_generated(obj: Raw) -> bool:
 
 
 def _is_protected(obj: Raw) -> bool:
-    """Whatever enforces these annotations at the object's own hosts, the router bypasses it."""
+    """Return whether an object's annotations ask for authentication or restrict access.
+
+    Whatever enforces them at the object's own hosts, a graph's router bypasses it.
+    """
     if policy.requires_credentials(obj) or inferenceservices.is_openshift_auth_requested(obj):
         return True
     return bool(controller_annotations.list_protective(get_mapping(obj, "metadata", "annotations")))

@@ -31,7 +31,10 @@ def resolve(owner: Raw, kingress: Raw | None, reader: Reader) -> str:
 
 
 def select_default(current: str, served: Collection[str] | None) -> str:
-    """Keep the current class, so that enabling another one moves no traffic."""
+    """Return the default ingress class.
+
+    The current one is kept, so that enabling another one moves no traffic.
+    """
     if current and (not served or current in served):
         return current
     return next(iter(served)) if served and len(served) == 1 else _DEFAULT

@@ -137,7 +137,10 @@ def _parse_settings(reader: Reader) -> ModelHost | None:
 
 
 def _build_cors_policy(config: CorsConfig | None) -> Cors | None:
-    """Allow any request header by default: the clients add their own, and each version others."""
+    """Build the model host's CORS policy, which by default allows any request header.
+
+    The client libraries add their own headers, which differ between versions.
+    """
     policy = cors.build_policy(config)
     if policy and config and "allowHeaders" not in config.model_fields_set:
         return replace(policy, headers=("*",))
@@ -145,7 +148,10 @@ def _build_cors_policy(config: CorsConfig | None) -> Cors | None:
 
 
 def _read_membership(obj: Raw) -> tuple[api.Membership | None, tuple[Finding, ...]]:
-    """A paused object and one with an invalid annotation keep the models that they serve."""
+    """Return the models that an object publishes, and the finding for an invalid annotation.
+
+    A paused object and one with an invalid annotation keep the models that they serve.
+    """
     try:
         desired = api.parse(api.get_annotations(obj))
     except api.MembershipError as invalid:

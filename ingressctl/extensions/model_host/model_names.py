@@ -87,7 +87,10 @@ def _list_names(membership: api.Membership | None) -> tuple[str, ...]:
 
 
 def _can_claim(name: str, owner: Ref, reader: Reader) -> bool:
-    """All claims count while the policies are invalid, because routes are kept."""
+    """Return whether the tenant policies let an owner claim a model name.
+
+    All claims count while the policies are invalid, because routes are kept.
+    """
     try:
         return _check_policy(name, owner, reader) is None
     except configmaps.ConfigError:
@@ -113,6 +116,9 @@ def _check_claims(name: str, owner: Ref, reader: Reader) -> Finding | None:
 
 
 def _is_same_knative_service(first: Ref, second: Ref) -> bool:
-    """A prediction for a Knative Service can stand in for its KIngress."""
+    """Return whether two references are a Knative Service and its KIngress.
+
+    A prediction for a Knative Service can stand in for its KIngress.
+    """
     kinds = {first.group_kind, second.group_kind}
     return first[2:] == second[2:] and kinds == {KNATIVE_INGRESS, KNATIVE_SERVICE}

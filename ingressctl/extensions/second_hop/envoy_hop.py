@@ -40,7 +40,7 @@ class EnvoyHop(Value, frozen=True):
 
     @property
     def services(self) -> tuple[Ref, Ref]:
-        """Both Services."""
+        """The public and the local Service."""
         return self.public, self.local
 
     @property

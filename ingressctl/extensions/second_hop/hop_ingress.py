@@ -119,7 +119,10 @@ def _forward_rule(rule: ingresses.Rule, service: Ref | None) -> ingresses.Rule:
 
 
 def _iter_forwarding_paths(rule: ingresses.Rule, service: Ref) -> Iterator[Path]:
-    """ACME challenges keep paths of their own, which adapters exempt from redirects."""
+    """Yield the KIngress paths that forward a rule's requests to the second hop.
+
+    ACME challenges keep paths of their own, which adapters exempt from redirects.
+    """
     http, grpc = (
         (Split(service.namespace, service.name, port, 100),)
         for port in (envoy_hop.HTTP_PORT, envoy_hop.GRPC_PORT)

@@ -51,7 +51,10 @@ def build_outer(route: Route, hop: EnvoyHop, traits: Traits) -> Route:
 
 
 def _build_forwarding_rules(group: HostGroup, hop: EnvoyHop, traits: Traits) -> tuple[Rule, ...]:
-    """Match the group's paths and nothing else, so that no canary changes the outer route."""
+    """Build the outer gateway's rules, which forward the group's paths to the second hop.
+
+    They match nothing but paths, so that no canary changes the outer route.
+    """
     paths = tuple(
         dict.fromkeys(Match(match.path) for rule in group.rules for match in rule.matches)
     )

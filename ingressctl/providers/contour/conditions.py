@@ -82,7 +82,10 @@ def _merge_paths(conditions: Sequence[Raw]) -> PathMatch:
 
 
 def _read_header(raw: Raw, required: list[HeaderMatch], excluded: list[HeaderMatch]) -> None:
-    """A negated condition does not match a missing header unless treatMissingAsEmpty is set."""
+    """Add a header condition to the required or to the excluded matches.
+
+    A negated condition does not match a missing header unless treatMissingAsEmpty is set.
+    """
     present = HeaderMatch(str(raw.get("name")), "present")
     negated = {**raw, "exact": raw.get("notexact"), "contains": raw.get("notcontains")}
     if raw.get("notpresent"):

@@ -81,7 +81,10 @@ def _drop_shadowed(routes: list[dict[str, Any]]) -> list[dict[str, Any]]:
 
 
 def _select_class(group: HostGroup, host: Host, reader: Reader) -> str:
-    """Routes of Knative mode name gateways, for which Knative's two Contours stand in."""
+    """Return the ingress class of a host's HTTPProxy.
+
+    Routes in Knative mode name gateways, which map to Knative's public and local Contour.
+    """
     if host.reach == "public" and all(entry.kind == "class" for entry in group.entries):
         return next((entry.name for entry in group.entries if entry.name), http_proxy.DEFAULT_CLASS)
     return config.load(reader).select(is_local=host.reach == "local").ingress_class

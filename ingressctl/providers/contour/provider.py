@@ -39,7 +39,10 @@ from ingressctl.providers.contour.route_format import EndpointProbeFormat, HttpP
 
 
 def _build_alias(route: Route) -> Raw:
-    """A DomainMapping routes to the alias, and Contour rejects a port that a Service lacks."""
+    """Build the alias Service with port 80 declared.
+
+    A DomainMapping routes to the alias, and Contour rejects a port that a Service lacks.
+    """
     alias = alias_service.build(route)
     port = {"name": "http2", "port": 80, "targetPort": 80, "appProtocol": "kubernetes.io/h2c"}
     return {**alias, "spec": {**alias["spec"], "ports": [{**port, "protocol": "TCP"}]}}

@@ -139,7 +139,10 @@ def _read_host(reader: _HostReader, roots: list[Ref]) -> Iterator[VirtualHost]:
 
 
 def _sort_rules(rules: list[TableRule]) -> list[TableRule]:
-    """Of several rules with the same conditions, Contour keeps the last."""
+    """Deduplicate rules and sort them by Contour's precedence.
+
+    Of several rules with the same conditions, Contour keeps the last.
+    """
     expanded = (item for rule in rules for item in route_rules.expand_prefix_rewrites(rule, rules))
     unique = {rule.matches[0]: rule for rule in expanded}
     return [unique[match] for match in sorted(unique, key=conditions.rank)]

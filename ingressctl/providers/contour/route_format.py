@@ -32,7 +32,10 @@ class HttpProxyFormat(RouteFormat):
         return "tls" in get_mapping(obj.get("spec"), "virtualhost")
 
     def list_public_hosts(self, obj: Raw, cluster_domain: str) -> set[str]:
-        """Each short form of an in-cluster name has an object of its own."""
+        """Return the public hosts, without the short forms of in-cluster names.
+
+        Each short form has an HTTPProxy of its own.
+        """
         namespace, hosts = ref_of(obj).namespace, self.list_hosts(obj)
         full = (
             naming.internal_host(host.partition(".")[0], namespace, cluster_domain)

@@ -82,7 +82,10 @@ def _is_placeholder(backend: Raw, route: Raw, namespace: str, reader: Reader) ->
 
 
 def _read_splits(backends: Sequence[Raw], namespace: str) -> tuple[WeightedBackend, ...]:
-    """Backends share the traffic equally if none has a weight."""
+    """Read the weighted backends of a route.
+
+    Backends share the traffic equally if none has a weight.
+    """
     default = 0 if any(item.get("weight") for item in backends) else 1
     return tuple(_read_split(item, namespace, item.get("weight") or default) for item in backends)
 
@@ -129,7 +132,10 @@ def _read_redirect(policy: Raw) -> Redirect:
 
 
 def _read_timeout(route: Raw) -> str:
-    """Contour applies its default for a timeout of zero."""
+    """Return a route's response timeout: "0s" for none, or "" for Contour's default.
+
+    Contour applies its default for a timeout of zero.
+    """
     timeout = str((route.get("timeoutPolicy") or {}).get("response") or "")
     return {"infinity": "0s", "infinite": "0s", "0s": ""}.get(timeout, timeout)
 

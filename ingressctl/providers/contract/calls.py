@@ -65,7 +65,7 @@ def _check_names(provider: Provider, stored: Snapshot) -> Iterator[str]:
 
 
 def _check_losses(provider: Provider, stored: Snapshot) -> Iterator[str]:
-    """The report of one lost feature must not hide that of another."""
+    """Check that the finding for one lost feature does not hide that for another."""
     lossy: list[tuple[Route, tuple[Finding, ...]]] = []
     single = {case.needs[0]: case for case in cases.CASES if len(case.needs) == 1}
     for case in (case for need, case in single.items() if need not in provider.capabilities):
@@ -96,7 +96,10 @@ def _check_merge(provider: Provider, stored: Snapshot) -> Iterator[str]:
 
 
 def _check_read(provider: Provider, stored: Snapshot) -> Iterator[str]:
-    """Two services claim the same requests, so that one of them must win."""
+    """Check `read` on the objects of two services that claim the same requests.
+
+    One of them must win, whatever the order or the owner of the objects.
+    """
     routes = (cases.PLAIN.route, cases.NEIGHBORS[0].with_groups(cases.PLAIN.route.groups))
     outputs = [translation.emit(provider, (route,), stored) for route in routes]
     objects = translation.store(provider.merge(outputs).objects)

@@ -56,7 +56,7 @@ class Case(Record):
 
     @property
     def routes(self) -> tuple[Route, ...]:
-        """All routes of the owner."""
+        """The case's route, and the other routes of its owner."""
         return (self.route, *self.other_routes)
 
     def __str__(self) -> str:

@@ -38,7 +38,10 @@ def _iter_backends(rule: Rule, namespace: str) -> Iterator[tuple[Ref, int]]:
 
 
 def _build_ports(service: str, numbers: set[int]) -> list[Raw]:
-    """KServe names the HTTP port after its Service, so a canary's has another name."""
+    """Build a Service's ports.
+
+    KServe names the HTTP port after its Service, so a canary's has another name.
+    """
     first, *others = sorted(numbers - {_GRPC["port"]}) or [80]
     further = ({"name": f"http-{number}", "port": number} for number in others)
     return [{"name": service, "port": first, "targetPort": 8080}, _GRPC, *further]

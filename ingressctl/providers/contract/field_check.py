@@ -157,7 +157,11 @@ class FieldCheck:
                 yield from _compare(self._provider, request, intended, table, defaults)
 
     def _needs_misses(self, intended: Table, table: Table) -> bool:
-        """Requests that miss a match show nothing if it was copied, or if they were sent before."""
+        """Return whether to send requests that narrowly miss the matches.
+
+        They prove nothing if the matches were copied unchanged, or if the same ones were tested
+        before.
+        """
         desired, actual = _list_matches(intended), _list_matches(table)
         if desired == actual or (desired, actual) in self._sampled_matches:
             return False

@@ -47,7 +47,10 @@ def _add_marker(value: object, marker: bytes) -> bytes:
 
 
 def _iter_reordered(first: Any, second: Any, path: str) -> Iterator[str]:
-    """Other differences are ignored, because a provider may derive a digest from a name."""
+    """Yield the paths at which two values have the same items in a different order.
+
+    Other differences are ignored, because a provider may derive a digest from a name.
+    """
     if first == second or type(first) is not type(second):
         return
     if isinstance(first, dict):

@@ -106,7 +106,10 @@ def _sum_percents(shares: Iterable[tuple[WeightedBackend, float]], host: str) ->
 
 
 def _resolve_placeholder(split: WeightedBackend, host: str) -> str:
-    """Knative creates a Service for each of its hosts, which leads to its local gateway."""
+    """Return a backend's address, or the local gateway if it is the host's placeholder Service.
+
+    Knative creates a Service for each of its hosts, which leads to its local gateway.
+    """
     address = format_address(split)
     return LOCAL_GATEWAY if address == f"{host.removesuffix(_SUFFIX)}:80" else address
 

@@ -109,7 +109,10 @@ def _translate(provider: Provider, routes: tuple[Route, ...], stored: Snapshot) 
 
 
 def _find_public_gateways(provider: Provider, stored: Snapshot) -> list[str]:
-    """Each provider names its gateways in its own way, so find those that serve a public route."""
+    """Return the gateways that serve a plain public route.
+
+    They must be discovered, because each provider names its gateways in its own way.
+    """
     table = translation.read(provider, _translate(provider, cases.PLAIN.routes, stored), stored)
     names = table.entries or ("",)
     requests = (Request("POST", cases.HOST, "/", entry=name) for name in names)
@@ -168,7 +171,10 @@ def _send(probe: Probe, table: Table, public: Sequence[str]) -> Hop | NoRoute:
 
 
 def _check_fallback(probe: Probe, result: Hop | NoRoute, intended: Table) -> Iterator[str]:
-    """Without a feature, a request may fail or reach the stable backend, but no rule may widen."""
+    """Report a backend that gets more traffic than the route gives it.
+
+    Without a feature, a request may fail or reach the stable backend, but no rule may widen.
+    """
     limits = reference.compute_limits(intended, probe)
     for backend, percent in probes.observe(result).get("backends", {}).items():
         if percent > limits.get(backend, 0):

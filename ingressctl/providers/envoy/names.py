@@ -100,11 +100,12 @@ class Upstream(NamedTuple):
 
     @property
     def name(self) -> str:
-        """``NAMESPACE/NAME:PORT[/h2][/tls][/hash][/pinned]``, or ``external/HOST:PORT[@GATEWAY]``.
+        """The cluster's name.
 
-        A target that Envoy resolves has ``_dns`` in place of the namespace, and a server of JWT
-        keys has ``_keys``. ``external`` is also a valid namespace, so a host that could be the name
-        of a Service always has the ``@``.
+        It is ``NAMESPACE/NAME:PORT[/h2][/tls][/hash][/pinned]`` or
+        ``external/HOST:PORT[@GATEWAY]``. A target that Envoy resolves has ``_dns`` in place of the
+        namespace, and a server of JWT keys has ``_keys``. ``external`` is also a valid namespace,
+        so a host that could be the name of a Service always has the ``@``.
         """
         port = f"{self.port}{'/h2' if self.h2 else ''}{'/tls' if self.tls else ''}"
         port += "/hash" if self.has_affinity else ""

@@ -128,7 +128,10 @@ def _read_headers(filters: Iterable[Raw], kind: str) -> dict[str, str]:
 
 
 def _set_headers(filters: Sequence[Raw], kind: str, headers: Mapping[str, str]) -> list[Raw]:
-    """A rule can have only one filter of each kind, so merge the headers into an existing one."""
+    """Return the filters with the headers merged into the modifier of this kind.
+
+    A rule can have only one filter of each kind.
+    """
     field = _HEADER_FIELDS[kind]
     modifier: Raw = next((item[field] for item in filters if item["type"] == kind), {})
     merged = {**_read_headers(filters, kind), **headers}

@@ -64,7 +64,10 @@ def build_http_route(route: Route, group: HostGroup, *, regex_paths: bool) -> di
 
 
 def _needs_prefix_catch_all(group: HostGroup) -> bool:
-    """On some gateways, a catch-all regex outranks any prefix, such as that of ACME challenges."""
+    """Return whether a group's catch-all rule must be a prefix instead of a regex.
+
+    On some gateways, a catch-all regex outranks any prefix, such as that of ACME challenges.
+    """
     if any(rule.filter(Redirect) and not rule.refusal for rule in group.rules):
         return True
     kinds = {match.path.kind for rule in group.rules for match in rule.matches if match.path}

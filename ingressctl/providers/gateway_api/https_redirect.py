@@ -94,7 +94,10 @@ def find_ports(entry: GatewayRef, hosts: Iterable[str], namespace: str, reader: 
 def _split_by_scheme(
     group: HostGroup, ports: dict[GatewayRef, Ports], reader: Reader
 ) -> Iterator[HostGroup]:
-    """The redirect comes first, so that it exists before the group leaves the HTTP ports."""
+    """Split a host group into a redirect on the HTTP ports and its rules on the HTTPS ports.
+
+    The redirect comes first, so that it exists before the group leaves the HTTP ports.
+    """
     redirected = {entry: found for entry, found in ports.items() if found.http and found.https}
     plain: list[GatewayRef] = []
     secure: list[GatewayRef] = []
@@ -121,7 +124,10 @@ def _build_rules(group: HostGroup, redirect: Redirect) -> tuple[Rule, ...]:
 def _report_ports(
     owner: Ref, entry: GatewayRef, hosts: list[str], ports: Ports, reader: Reader
 ) -> Iterator[Finding]:
-    """Only a controller that serves KIngresses can read Gateways and so knows other ports."""
+    """Report a Gateway that has no HTTPS listener, or ports that the controller cannot know.
+
+    Only a controller that serves KIngresses can read Gateways. Others assume the standard ports.
+    """
     served_by = implementations.load_configured(entry.name, reader)
     needed = (HTTP_PORT, HTTPS_PORT) if ports.http else (HTTPS_PORT,)
     assumed = [

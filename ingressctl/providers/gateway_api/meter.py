@@ -73,7 +73,10 @@ def is_envoy_gateway(entry: str, route: Ref, reader: Reader) -> bool:
 
 
 def _is_identified(entry: str, reported: Sequence[Raw], reader: Reader) -> bool:
-    """Offline, the GatewayClass may be missing, and a new route has no status."""
+    """Return whether the settings, the GatewayClass or a status identify the implementation.
+
+    Offline, the GatewayClass may be missing, and a new route has no status.
+    """
     return bool(
         implementations.find_configured_name(entry, reader)
         or implementations.load_class(entry, reader).implementation.name

@@ -36,7 +36,10 @@ def _separate_rewrites(rules: Iterable[Rule]) -> tuple[Rule, ...]:
 
 
 def _split_group(group: HostGroup) -> Iterator[HostGroup]:
-    """A tie between objects goes to the older one, so tags must outrank cookies explicitly."""
+    """Split a host group into its ordinary rules and batches of its tag and sticky rules.
+
+    A tie between objects goes to the older one, so tags must outrank cookies explicitly.
+    """
     yield replace(group, rules=tuple(rule for rule in group.rules if not rule.pinned))
     pinned = derived_rules.outrank_sticky_rules(tuple(rule for rule in group.rules if rule.pinned))
     pinned = _separate_rewrites(pinned)

@@ -152,7 +152,10 @@ def _adapt_to_gateways(route: Route, reader: Reader, findings: list[Finding]) ->
 
 
 def _check_precedence(route: Route, reader: Reader) -> tuple[Route, tuple[Finding, ...]]:
-    """Gateways rank regexes above or below all prefixes, so no catch-all is last on all of them."""
+    """Report a host that mixes prefix, regex and default rules.
+
+    Gateways rank regexes above or below all prefixes, so no catch-all is last on all of them.
+    """
     for group in route.groups:
         kinds = {match.path and match.path.kind for rule in group.rules for match in rule.matches}
         if kinds >= {"prefix", "regex", None}:
@@ -180,7 +183,10 @@ def _iter_backend_excess(routes: Iterable[Route], reader: Reader) -> Iterator[st
 
 
 def _drop_sticky_rules(route: Route, reader: Reader) -> tuple[Route, tuple[Finding, ...]]:
-    """Without filters on backendRefs, a gateway cannot set the cookie that these rules match."""
+    """Remove and report sticky rules where the gateway cannot set their cookie.
+
+    That needs filters on backendRefs.
+    """
     groups: list[HostGroup] = []
     findings: list[Finding] = []
     for group in route.groups:
@@ -196,7 +202,10 @@ def _drop_sticky_rules(route: Route, reader: Reader) -> tuple[Route, tuple[Findi
 
 
 def _arrange_rules(route: Route, reader: Reader) -> tuple[Route, tuple[Finding, ...]]:
-    """Keep Envoy Gateway's clusters stable. Only tags and sticky cookies would change them."""
+    """Arrange tag and sticky rules so that Envoy Gateway's clusters stay the same.
+
+    No other rule would change them.
+    """
     groups: list[HostGroup] = []
     findings: list[Finding] = []
     for group in route.groups:

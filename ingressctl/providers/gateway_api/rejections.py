@@ -29,7 +29,7 @@ def find_reason(route: Raw, parent: Raw, entry: str, reader: Reader) -> str:
 def refuse_unresolved(
     rules: tuple[TableRule, ...], route: Raw, parent: Raw
 ) -> tuple[TableRule, ...]:
-    """Fail the route's Service if the gateway cannot resolve a reference, and there is no other."""
+    """Mark the rules as failing if ResolvedRefs is False and the route has only one backend."""
     unresolved = [
         failure
         for failure in route_conditions.list_failures(route, parent)

@@ -54,7 +54,10 @@ class HttpRouteFormat(RouteFormat):
                 yield Backend(service, weight, (*_iter_headers(rule), *_iter_headers(item)), hosts)
 
     def is_pinned(self, rule: Raw) -> bool:
-        """A pinned rule has no backend, or sets the variant header. A split sets it per backend."""
+        """Return whether a rule selects one variant or refuses, instead of splitting by weight.
+
+        Such a rule has no backend, or sets the variant header itself. A split sets it per backend.
+        """
         names = (name for name, _ in _iter_set(rule, "responseHeaderModifier"))
         return not rule.get("backendRefs") or VARIANT_HEADER in names
 

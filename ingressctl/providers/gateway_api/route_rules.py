@@ -137,7 +137,10 @@ def _read_match(raw: Mapping[str, Any]) -> TableMatch:
 
 
 def _read_header_matches(match: Raw) -> tuple[HeaderMatch, ...]:
-    """Of the entries whose names differ only in case, the specification counts only the first."""
+    """Read the header conditions of a match.
+
+    Of the entries whose names differ only in case, the specification counts only the first.
+    """
     by_name: dict[str, HeaderMatch] = {}
     for header in map(_read_value_match, match.get("headers") or ()):
         by_name.setdefault(header.name.lower(), header)

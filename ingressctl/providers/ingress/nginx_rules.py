@@ -75,7 +75,10 @@ def _build_path_rules(
 
 
 def _add_guard(rule: TableRule, path: IngressPath) -> TableRule:
-    """The annotations of ingress-nginx need no note, because each has a finding of its own."""
+    """Mark a rule as protected by its Ingress's annotations.
+
+    The annotations of ingress-nginx need no note, because each has a finding of its own.
+    """
     note = "" if path.nginx else f"the access control of {', '.join(path.protections)}"
     return replace(rule, guard=path.source, note=rule.note or note)
 
@@ -149,7 +152,7 @@ def _build_filters(path: str, annotations: Annotations) -> Iterator[Filter]:
     groups = sum(map(bool, _GROUP.findall(path)))
 
     def translate(found: re.Match[str]) -> str:
-        """A group that the path lacks is empty."""
+        """Convert a capture group reference, which is empty if the path lacks that group."""
         return r"\\" if not found[1] else rf"\{found[1]}" if int(found[1]) <= groups else ""
 
     yield RewritePath("regex", _CAPTURE.sub(translate, target), f"(?i)^(?:{path}).*")

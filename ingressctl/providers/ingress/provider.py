@@ -84,7 +84,10 @@ class Ingress(Extensions):
 
 
 def _omit_implied_redirect(routes: tuple[Route, ...], reader: Reader) -> tuple[Route, ...]:
-    """ingress-nginx redirects every host with a certificate, so that feature is not lost."""
+    """Drop the HTTPS redirect where ingress-nginx adds it by itself.
+
+    It redirects every host with a certificate, so the feature is not lost.
+    """
     if not any(route.https_redirect and route.tls for route in routes):
         return routes
     nginx = read.read_nginx_annotations(emit.build_outline(routes[0]), reader)

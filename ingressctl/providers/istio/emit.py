@@ -63,7 +63,10 @@ def build_virtual_services(route: Route, *, reader: Reader) -> Iterator[dict[str
 
 
 def _is_numeric_form(host: Host) -> bool:
-    """Istio rejects a host whose last label is a number, as in ``iris.2024`` for that namespace."""
+    """Return whether a short in-cluster host ends in a number, as ``iris.2024`` does.
+
+    Istio rejects such a host.
+    """
     return host.kind == "short" and host.name.rpartition(".")[2].isdecimal()
 
 
@@ -72,7 +75,10 @@ def _select_host(route: Route, name: str) -> Route:
 
 
 def _build_wildcard_name(route: Route, wildcard: str) -> str:
-    """The dot keeps the name apart from those of other services, which cannot contain one."""
+    """Return the name of the VirtualService for a wildcard host.
+
+    The dot keeps the name apart from those of other services, which cannot contain one.
+    """
     suffix = wildcard.lower().replace("*", "wildcard")
     return dns.cut(f"{route.ref.name}.{suffix}", dns.SUBDOMAIN_LIMIT)
 

@@ -34,7 +34,10 @@ class VirtualServiceFormat(RouteFormat):
             yield from self._iter_rule_backends(rule, namespace, hosts)
 
     def forwards_only_to(self, obj: Raw, service: Ref) -> bool:
-        """The gateways with a rule for the Service count as the public ones."""
+        """Return whether the public gateways forward only to this Service.
+
+        The gateways with a rule for the Service count as the public ones.
+        """
         namespace, every = ref_of(obj).namespace, get_mapping(obj, "spec").get("gateways") or ()
         forwarding: set[str] = set()
         direct: set[str] = set()
@@ -46,7 +49,11 @@ class VirtualServiceFormat(RouteFormat):
         return bool(forwarding) and forwarding.isdisjoint(direct)
 
     def is_pinned(self, rule: Raw) -> bool:
-        """A pinned rule refuses, or sets the variant header itself. A split sets it per backend."""
+        """Return whether a rule selects one variant or refuses, instead of splitting by weight.
+
+        Such a rule responds directly, or sets the variant header itself. A split sets it per
+        backend.
+        """
         return "directResponse" in rule or VARIANT_HEADER in _get_changes(rule, "response")
 
     def remove_hosts(self, spec: Raw, removed: Set[str], remaining: str) -> Raw:
@@ -57,7 +64,10 @@ class VirtualServiceFormat(RouteFormat):
         return {**omit_hosts(spec, "hosts", removed), "http": rules}
 
     def can_remove_hosts(self, obj: Raw, removed: Set[str]) -> bool:
-        """A rule that names no host and no gateway would serve in-cluster hosts at all gateways."""
+        """Return whether hosts can be removed without exposing the remaining ones.
+
+        A rule that names no host and no gateway would serve in-cluster hosts at all gateways.
+        """
         is_bound = all(
             match.get("authority") and match.get("gateways") for match in _iter_matches(obj)
         )

@@ -207,7 +207,7 @@ def _read_filters(route: Mapping[str, Any]) -> Iterator[Filter]:
 
 
 def _read_header_pairs(values: Mapping[str, Any] | None) -> tuple[tuple[str, str], ...]:
-    """Envoy reads a doubled percent sign as a single one."""
+    """Read header names and values, and unescape `%%` as Envoy does."""
     pairs = (values or {}).items()
     return tuple((str(name), str(value).replace("%%", "%")) for name, value in pairs)
 

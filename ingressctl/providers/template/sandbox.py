@@ -89,7 +89,7 @@ def _count_iterations(items: Iterable[Any]) -> Iterator[Any]:
 
 
 def _format_null(value: Any) -> Any:
-    """Templates write YAML, in which Python's ``None`` would be a string."""
+    """Render None as `null`. Templates write YAML, in which Python's ``None`` would be a string."""
     return "null" if value is None else value
 
 

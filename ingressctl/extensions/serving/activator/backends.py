@@ -113,7 +113,10 @@ class Backends:
         return set(pods.ready if self.state.spec.needs_kubelet else pods.ready | pods.not_ready)
 
     def _list_healthy_pods(self) -> set[str]:
-        """Ready pods need a probe only in mode auto, where it reveals a mesh."""
+        """Return the pods that may receive requests.
+
+        Ready pods need a probe only in mode auto, where it reveals a mesh.
+        """
         trusted = set() if self.state.mesh.mode == "auto" else self.state.pods.ready - self._failed
         return {pod for pod in self._list_candidates() if pod in trusted or self._has_passed(pod)}
 

@@ -132,7 +132,10 @@ def _wait_for_endpoints(
 
 
 def _require_services(ingress: KIngress, reader: Reader) -> None:
-    """The protocol of a backend is unknown without its Service."""
+    """Raise TranslationError if a backend's Service is missing.
+
+    Its protocol is unknown without the Service.
+    """
     paths = (path for rule in ingress.rules for path in rule.paths)
     splits = (split for path in paths for split in backends.iter_own_splits(path, reader))
     names = sorted({split.service_name for split in splits})
@@ -151,7 +154,10 @@ def _find_load_balancer(installation: config.Installation, reader: Reader) -> Lo
 def _iter_probes(
     ingress: KIngress, hosts: Iterable[proxies.ServedHost], reader: Reader
 ) -> Iterator[Probe]:
-    """HTTPS with external authorization would reject a probe, so its redirect must suffice."""
+    """Yield the HTTP and HTTPS probes for each host.
+
+    HTTPS with external authorization would reject a probe, so the redirect to it counts as success.
+    """
     listed = {host.lower() for rule in ingress.rules for host in rule.hosts}
     awaits_listener = reader.is_enabled(Switch.KINGRESS_CONDITIONS)
     certified = ingress.list_certified_hosts() if awaits_listener else ()

@@ -58,9 +58,10 @@ def list_missing(names: Iterable[str], namespace: str, reader: Reader) -> list[s
 
 
 def _select_protocol(ingress: KIngress, path: Path, split: Split, reader: Reader) -> str:
-    """A DomainMapping of a Route leads to the cluster-local Envoys, which accept cleartext HTTP/2.
+    """Return the protocol with which Envoy calls a backend, or "" for plain HTTP/1.
 
-    One of a Kubernetes Service leads to its pods, which may speak only HTTP/1.
+    A DomainMapping of a Route leads to the cluster-local Envoys, which accept cleartext HTTP/2. One
+    of a Kubernetes Service leads to its pods, which may speak only HTTP/1.
     """
     service = reader.get(Ref(*SERVICE, ingress.namespace, split.service_name))
     names = [port.get("name") for port in service_protocols.list_ports(service)]
@@ -75,7 +76,10 @@ def _select_protocol(ingress: KIngress, path: Path, split: Split, reader: Reader
 
 
 def _build_validation(namespace: str, reader: Reader) -> Raw:
-    """The certificate is that of the namespace's queue-proxies, or of the activator."""
+    """Build the upstream TLS validation for a namespace's backends.
+
+    It accepts the certificate of the namespace's queue-proxies, and that of the activator.
+    """
     subject = f"kn-user-{namespace}"
     return {
         "caSecret": f"{reader.settings.knative_namespace}/{CA_SECRET}",

@@ -107,7 +107,10 @@ def _iter_stored_backends(proxy: Raw) -> Iterator[tuple[str, _Backend]]:
 
 
 def _can_probe(backend: _Backend, reader: Reader) -> bool:
-    """An ACME solver does not answer probes. net-contour assumes that of every path's backend."""
+    """Return whether a backend answers probes.
+
+    An ACME solver does not, and net-contour assumes that of every backend with a path.
+    """
     if reader.is_enabled(Switch.CONTOUR_PROBE_PATH_BACKENDS):
         return ACME_PATH not in backend.prefix
     return not backend.prefix

@@ -107,7 +107,10 @@ def _build_proxy(
 
 
 def _build_virtual_host(ingress: KIngress, rule: Rule, host: str, config: ContourConfig) -> Raw:
-    """The default certificate and the CORS policy apply to public rules only."""
+    """Build the `virtualhost` of an HTTPProxy.
+
+    The default certificate and the CORS policy apply to public rules only.
+    """
     own = (entry for entry in reversed(ingress.tls) if host in entry.hosts)
     secrets = (f"{entry.secret_namespace}/{entry.secret_name}" for entry in own)
     extension = omit_empty(
@@ -139,7 +142,10 @@ def _build_route(
 
 
 def _build_conditions(path: Path) -> list[dict[str, Any]]:
-    """Contour ignores an empty exact value, which would widen the match."""
+    """Build the path and header conditions of a route.
+
+    An empty exact value becomes a regex, because Contour would ignore it and so widen the match.
+    """
     conditions: list[dict[str, Any]] = [{"prefix": path.path}] if path.path else []
     for name in sorted(path.headers, reverse=True):
         value = omit_empty(exact=path.headers[name].exact) or {"regex": "^$"}

@@ -121,7 +121,10 @@ def _vary_groups(groups: tuple[model.HostGroup, ...]) -> Iterator[object]:
 
 
 def _vary_rules(rules: tuple[model.Rule, ...]) -> Iterable[object]:
-    """The order of the long list is lost if positions are compared as text."""
+    """Return variants of a list of rules.
+
+    The long one detects a provider that compares positions as text, and so loses the order.
+    """
     nested = (specimens.build_rule(f"depth{depth}", "/d" * depth) for depth in range(12, 0, -1))
     alike = (replace(rules[0], name=rule.name, matches=rule.matches) for rule in rules)
     same_backends = (replace(rule, splits=rules[0].splits) for rule in rules)
@@ -191,7 +194,7 @@ def _copies_metadata(provider: Provider) -> bool:
 
 
 def _is_never_claimed(_: Provider) -> bool:
-    """No source sets the field for a plugin."""
+    """Return False for any provider, for a field that no source sets for a plugin."""
     return False
 
 

@@ -122,7 +122,10 @@ def _list_subjects(position: Position) -> list[str]:
 
 
 def _get_label(host: str) -> str:
-    """The first label identifies a specimen's host, and is the same in a regular expression."""
+    """Return the first DNS label of a test host, after any `*.` or `www.`.
+
+    It identifies the host, and is the same in a regular expression.
+    """
     return host.removeprefix("*.").removeprefix("www.").partition(".")[0]
 
 

@@ -92,7 +92,10 @@ def _iter_misses(match: Match, request: Request) -> Iterator[Request]:
 
 
 def _find_accepted(match: PathMatch | HeaderMatch) -> str:
-    """The specimens' regular expressions match their own text, without anchors and parentheses."""
+    """Return a value that a header match accepts.
+
+    The test routes' regular expressions match their own text, without anchors and parentheses.
+    """
     return re.sub(r"[$^()]", "", match.value) if match.kind == "regex" else match.value
 
 

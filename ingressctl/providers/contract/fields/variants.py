@@ -107,7 +107,7 @@ def _repair(node: Value, original: Any) -> Value:
 def _balance(
     splits: tuple[WeightedBackend, ...], original: tuple[WeightedBackend, ...]
 ) -> tuple[WeightedBackend, ...]:
-    """Let the backends that did not change share what the changed one leaves of 100."""
+    """Adjust the weights of the unchanged backends, so that all weights add up to 100."""
     if len(splits) == 1:
         return splits if splits[0].weight is None else (replace(splits[0], weight=100),)
     if sum(split.weight or 0 for split in splits) == 100:

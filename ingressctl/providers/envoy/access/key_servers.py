@@ -25,9 +25,10 @@ def get_upstream(uri: str) -> names.Upstream:
 
 
 def build_remote_jwks(uri: str) -> jwt_pb2.RemoteJwks:
-    """Fetch the keys in the background. Only then does Envoy keep them if a refresh fails.
+    """Configure Envoy to fetch the keys in the background.
 
-    With `fast_listener`, a slow server delays no route update.
+    Only then does it keep them if a refresh fails. With `fast_listener`, a slow server delays no
+    route update.
     """
     return jwt_pb2.RemoteJwks(
         http_uri=build_http_uri(uri, get_upstream(uri)),

@@ -70,7 +70,10 @@ def _build_key_route(verifier: Verifier, clients: Mapping[str, str]) -> componen
 
 
 def _build_token_routes(verifier: TokenVerifier, keyring: Keyring) -> Iterator[components.Route]:
-    """An issuer whose Secret is unusable is left out, which denies its tokens."""
+    """Yield the routes that verify JWTs, and those that serve HMAC keys to the verifier.
+
+    An issuer whose Secret is unusable is left out, which denies its tokens.
+    """
     providers: dict[str, jwt_pb2.JwtProvider] = {}
     for index, jwt in enumerate(verifier.issuers):
         provider = _build_provider(jwt)

@@ -68,7 +68,10 @@ def _handle_missing_port(split: WeightedBackend, ref: Ref, reader: Reader) -> We
 
 
 def _uses_http2(selected: Raw | None, ports: Sequence[Raw], uses_tls: bool, reader: Reader) -> bool:
-    """Knative names a revision's TLS port https, so only its other port shows the protocol."""
+    """Return whether a backend speaks HTTP/2.
+
+    Knative names a revision's TLS port https, so only its other port shows the protocol.
+    """
     if uses_tls or not reader.is_enabled(Switch.KOURIER_SELECTED_PORT_PROTOCOL):
         return any(port.get("name") in ("http2", "h2c") for port in ports)
     return selected is not None and service_protocols.is_h2(selected)

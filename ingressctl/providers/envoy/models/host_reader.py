@@ -44,7 +44,10 @@ def expand_model_host(
 def _expand(
     host: VirtualHost, members: list[Member], rules: Mapping[str, tuple[TableRule, ...]]
 ) -> VirtualHost:
-    """The host's own rules count as those of its first model, because a rule needs a source."""
+    """Build the model host's virtual host from its own rules and those of each model's service.
+
+    The host's own rules count as those of its first model, because a rule needs a source.
+    """
     source, _ = names.parse_route(members[0].routes)
     own = []
     for rule in host.rules:

@@ -69,7 +69,10 @@ def _build_stat(name: str, labels: Mapping[str, str]) -> dict[str, Any]:
 
 
 def _build_logger(required_key: str, **stats: Any) -> accesslog_pb2.AccessLog:
-    """Envoy logs an error for each missing value, so a logger skips requests without its key."""
+    """Build an access logger that records statistics for the requests that have `required_key`.
+
+    Envoy would log an error for each missing value in the others.
+    """
     log = accesslog_pb2.AccessLog(name="envoy.access_loggers.stats")
     log.filter.metadata_filter.match_if_key_not_found.value = False
     matcher = log.filter.metadata_filter.matcher

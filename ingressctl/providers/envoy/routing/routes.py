@@ -225,7 +225,10 @@ def _is_probe(match: Match) -> bool:
 
 
 def _is_hop_only(rule: Rule) -> bool:
-    """All services share the cluster of a gateway hop, so only the next hop can limit them."""
+    """Return whether all of a rule's backends are other gateways.
+
+    All services share the cluster of a gateway hop, so only the next hop can limit them.
+    """
     return all(isinstance(split.target, External) and split.target.entry for split in rule.splits)
 
 

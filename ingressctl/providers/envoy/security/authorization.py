@@ -84,7 +84,10 @@ def build_filter(config: Authorization) -> ext_authz_pb2.ExtAuthz:
 
 
 def _exchange_headers(result: ext_authz_pb2.ExtAuthz, config: Authorization) -> None:
-    """By default, an HTTP service gets only `Authorization`, and its own headers are dropped."""
+    """Configure the headers that are sent to the authorization service, and taken from it.
+
+    By default, an HTTP service gets only `Authorization`, and its own headers are dropped.
+    """
     sent = [{"prefix": "x-"}, *({"exact": name} for name in _SENT_HEADERS)]
     identity = [
         *({"prefix": prefix} for prefix in _IDENTITY_PREFIXES),

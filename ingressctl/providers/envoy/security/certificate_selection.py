@@ -152,7 +152,7 @@ class CertificateSelector:
         self._has_inherited_routes, self._is_stale = has_routes, True
 
     def recheck_inherited(self) -> None:
-        """Note that Envoy has stopped keeping the routes of some host."""
+        """Mark inherited server names for review, since Envoy has dropped some host's routes."""
         self._is_stale |= bool(self._inherited)
 
     def select_if_changed(self) -> Selection | None:

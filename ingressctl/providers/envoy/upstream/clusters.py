@@ -132,7 +132,7 @@ def _build_common_options() -> http_protocol_options_pb2.HttpProtocolOptions:
 
 
 def build_http1_options(idle_seconds: float) -> http_protocol_options_pb2.HttpProtocolOptions:
-    """Always use HTTP/1.1, and close connections that are idle for `idle_seconds`."""
+    """Build protocol options for HTTP/1.1 that close connections idle for `idle_seconds`."""
     options = _build_common_options()
     options.common_http_protocol_options.idle_timeout.FromTimedelta(timedelta(seconds=idle_seconds))
     options.explicit_http_config.http_protocol_options.allow_chunked_length = True
@@ -140,7 +140,7 @@ def build_http1_options(idle_seconds: float) -> http_protocol_options_pb2.HttpPr
 
 
 def build_http2_options() -> http_protocol_options_pb2.HttpProtocolOptions:
-    """Always use HTTP/2."""
+    """Build protocol options that always use HTTP/2."""
     options = _build_common_options()
     backpressure.set_windows(options.explicit_http_config.http2_protocol_options)
     return options

@@ -241,7 +241,10 @@ def _with_rules(route: Raw, layout: Layout) -> Raw:
 
 
 def _get_attachment(route: Raw) -> Hashable:
-    """The old rules must not be served at a new host or Gateway."""
+    """Return a route's parents and hosts, to detect that they change.
+
+    The old rules must not be served at a new host or Gateway.
+    """
     spec = get_mapping(route, "spec")
     parents = [(ref.get("namespace"), ref.get("name")) for ref in list_items(spec, "parentRefs")]
     return str(parents), str(spec.get("hostnames"))

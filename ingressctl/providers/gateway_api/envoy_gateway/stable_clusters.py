@@ -44,7 +44,10 @@ def report_loss(owner: Ref, group: HostGroup) -> tuple[Finding, ...]:
 
 
 def _omit_variant_headers(rule: Rule) -> Rule:
-    """A split that sets cookies needs filters on its backends in any case."""
+    """Remove the response headers of a rule's backends, unless its split sets cookies.
+
+    Such a split needs filters on its backends in any case.
+    """
     if any(split.cookie for split in rule.splits):
         return rule
     return replace(rule, splits=tuple(replace(split, response_headers=()) for split in rule.splits))

@@ -71,7 +71,10 @@ class GatewayAPIAdapter:
         )
 
     def finalize(self, ingress: KIngress, *, reader: Reader) -> SharedChanges:
-        """Search every Gateway, because config-gateway may have changed or be invalid."""
+        """Remove a KIngress's listeners and unused grants.
+
+        Every Gateway is searched, because config-gateway may have changed or be invalid.
+        """
         unused = SharedChanges(obsolete=local_gateway.list_unused_grants(ingress, reader))
         return tls.finalize(ingress, reader.list(GATEWAY), reader).merge(unused)
 
@@ -125,7 +128,10 @@ def _find_problem(route: Raw) -> str:
 
 
 def _iter_failures(route: Ref, reader: Reader) -> Iterator[str]:
-    """A probe can pass although some of the backends answer 500, or some rules were dropped."""
+    """Yield the problems that an HTTPRoute's conditions report.
+
+    A probe can pass although some of the backends answer 500, or some rules were dropped.
+    """
     for parent in ((reader.get(route) or {}).get("status") or {}).get("parents") or ():
         for failed in filter(route_conditions.blocks_readiness, parent.get("conditions") or ()):
             is_backend = failed["type"] == "ResolvedRefs"

@@ -80,7 +80,10 @@ def _load(reader: Reader) -> GatewayConfig:
 
 
 def _complete(gateway: ConfiguredGateway, reader: Reader) -> ConfiguredGateway:
-    """A Gateway that InferenceServices use too needs its implementation named only once."""
+    """Complete a configured Gateway with its implementation and its support for timeouts.
+
+    If InferenceServices use the same Gateway, its implementation then has to be named only once.
+    """
     implementation = gateway.implementation
     if not implementation.name:
         implementation = implementations.load_configured(gateway.entry.name, reader)

@@ -84,7 +84,10 @@ def _get_address(listener: Raw) -> tuple[object, ...]:
 
 
 def _get_base_name(ingress: KIngress, reader: Reader) -> str:
-    """A KIngress that exists only in a file has no UID to tell its listeners from others."""
+    """Return the prefix of a KIngress's listener names, from its UID or a hash of its name.
+
+    A KIngress that exists only in a file has no UID.
+    """
     if ingress.owner.uid or not reader.is_enabled(Switch.GATEWAY_API_SYNC_LISTENERS):
         return f"kni-{ingress.owner.uid}"
     return f"kni-{_digest(f'{ingress.namespace}/{ingress.name}')}"

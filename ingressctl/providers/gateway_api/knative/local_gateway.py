@@ -80,7 +80,10 @@ def _is_still_needed(grant: Ref, namespace: str, reader: Reader) -> bool:
 
 
 def _needs_grant(labels: Raw, ingress_rules: Sequence[ingresses.Rule]) -> bool:
-    """The KIngress of a component stands in for its InferenceService, which has no finalizer."""
+    """Return whether a KIngress's routes need the ReferenceGrant for the local Gateway.
+
+    The KIngress of a component stands in for its InferenceService, which has no finalizer.
+    """
     paths = (path for rule in ingress_rules for path in rule.paths)
     return route_labels.SERVICE_LABEL in labels or any(path.rewrite_host for path in paths)
 

@@ -68,6 +68,9 @@ def is_used(grant: Raw, namespace: str, reader: Reader) -> bool:
 
 
 def _may_write_local(reader: Reader) -> bool:
-    """The permission for grants outside the second hop's namespace comes with the ingress class."""
+    """Return whether the controller may write the ReferenceGrant for the local Gateway.
+
+    The permission for grants outside the second hop's namespace comes with the ingress class.
+    """
     classes = reader.settings.ingress_classes
     return classes is None or ingresses.expand_class("gateway-api") in classes

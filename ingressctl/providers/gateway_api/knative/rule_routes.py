@@ -76,7 +76,10 @@ class RuleTranslator(Record):
         )
 
     def _require_request_headers(self) -> None:
-        """Probes need them, and without them a client could choose any revision by header."""
+        """Raise TranslationError if the Gateway cannot set request headers.
+
+        Probes need them, and without them a client could choose any revision by header.
+        """
         served_by = self.gateway.implementation
         if served_by.lacks(Feature.REQUEST_HEADERS):
             raise TranslationError(
@@ -86,7 +89,10 @@ class RuleTranslator(Record):
             )
 
     def _list_stored_rules(self, stored: Raw) -> list[Raw]:
-        """Rules that were written for the other visibility must not move to this Gateway."""
+        """Return the rules of the stored HTTPRoute that a transition can start from.
+
+        Rules that were written for the other visibility must not move to this Gateway.
+        """
         was_local = bool(labels_of(stored).get(http_routes.VISIBILITY_LABEL))
         if not self.ingress.owner.controls(stored) or was_local != self.rule.is_local:
             return []
@@ -124,9 +130,10 @@ class RuleTranslator(Record):
         yield build(self.name, ports.bind(entry, ports.https, served_by), step.rules)
 
     def _list_probes(self, step: Step) -> tuple[Probe, ...]:
-        """A new listener can open well after the route is served over HTTP.
+        """Return the HTTP probe, and an HTTPS probe if the rule has a TLS listener.
 
-        Its probe has another key, so that a listener which never opens holds back no update.
+        A new listener can open well after the route is served over HTTP. Its probe has another key,
+        so that a listener which never opens holds back no update.
         """
         plain = self._build_probe(step, "http")
         if not (self.reader.is_enabled(Switch.KINGRESS_CONDITIONS) and self._has_tls_listener()):
@@ -141,7 +148,10 @@ class RuleTranslator(Record):
         return https_redirect.HTTPS_PORT in ports.https
 
     def _build_probe(self, step: Step, scheme: Scheme) -> Probe:
-        """The other hosts of a cluster-local rule are short forms of its last one."""
+        """Build the probe of one transition step.
+
+        For a cluster-local rule it has one host, because the others are short forms of it.
+        """
         hosts = self.rule.hosts or ("*",)
         probe = Probe(
             (max(hosts),) if self.rule.is_local else hosts,

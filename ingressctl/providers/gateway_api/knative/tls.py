@@ -65,7 +65,10 @@ def finalize(ingress: KIngress, gateways: Sequence[Raw], reader: Reader) -> Shar
 def _build_grants(
     ingress: KIngress, gateway: Ref, in_use: Sequence[Raw], reader: Reader
 ) -> dict[Ref, Raw]:
-    """A grant outlives the last listener that uses it, so that replacing a Secret leaves no gap."""
+    """Build the ReferenceGrants for the KIngress's TLS Secrets, and for those still in use.
+
+    A grant outlives the last listener that uses it, so that replacing a Secret leaves no gap.
+    """
     secrets = [entry.secret for entry in ingress.select_tls(EXTERNAL)]
     secrets += (
         Ref(*SECRET, str(item.get("namespace")), str(item.get("name")))
@@ -77,7 +80,10 @@ def _build_grants(
 
 
 def _is_assumed(gateway: Ref, ingress: KIngress, reader: Reader) -> bool:
-    """Files that have no Gateway of that namespace do not show that this one is missing."""
+    """Return whether to assume that a Gateway exists although the input lacks it.
+
+    Files that have no Gateway of that namespace do not show that this one is missing.
+    """
     return not presence.is_missing(gateway, reader) and reader.assumes_ready(ingress.owner.ref)
 
 

@@ -84,10 +84,11 @@ def select_step(
 
 
 def _list_probed_backends(rule: ingresses.Rule, reader: Reader) -> Backends:
-    """An ACME solver does not answer probes, and a backend without traffic need not.
+    """Return the backends that must pass a probe before they get traffic.
 
-    The backend of a host rewrite is a gateway, which has no route for the probe's host. A route to
-    the second hop must not wait, because it replaces an open one.
+    An ACME solver does not answer probes, and a backend without traffic need not. The backend of a
+    host rewrite is a gateway, which has no route for the probe's host. A route to the second hop
+    must not wait, because it replaces an open one.
     """
     backends: Backends = {}
     for path in rule.paths:
@@ -109,6 +110,9 @@ def _list_stored_backends(stored: Iterable[Raw]) -> Backends:
 
 
 def _list_probe_paths(current: Iterable[Raw], needed: Backends) -> tuple[str, ...]:
-    """Backends that are being replaced are not probed, because they may be broken."""
+    """Return the probe paths of the backends that are still needed.
+
+    Backends that are being replaced are not probed, because they may be broken.
+    """
     paths = map(rules.get_endpoint_path, current)
     return tuple(path for path in paths if path.rpartition("/")[2] in needed)

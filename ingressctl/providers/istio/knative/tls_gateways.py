@@ -39,7 +39,7 @@ class TlsGateways:
 
     @property
     def gateways(self) -> list[Raw]:
-        """All Gateways."""
+        """The owned and the wildcard Gateways."""
         return self.owned + self.wildcards
 
     def add_credential(self, credential: Credential, namespace: str) -> str:

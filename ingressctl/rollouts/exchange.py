@@ -29,7 +29,7 @@ BY_PLAN = Exchange("the plan sets maxSurge", surge=0)
 
 
 def count_carriers(split: RolloutCapacity, size: Size) -> int:
-    """Return the pods that must be ready at every moment."""
+    """Return the number of pods that must be ready at every moment of an exchange."""
     return max(size.needed - 1, 1) if split.has_no_spare else size.needed
 
 
@@ -39,7 +39,7 @@ def is_forbidden(split: RolloutCapacity, size: Size) -> bool:
 
 
 def limit_need(split: RolloutCapacity, size: Size) -> Size:
-    """With `maxSurge: 0`, lower the need to the most pods that the service has had.
+    """Lower the need to the most pods that the service has had, if `maxSurge` is 0.
 
     An autoscaler can want more than fit, as after an outage. Giving up one of those frees no room.
     """
@@ -58,7 +58,7 @@ def limit_need(split: RolloutCapacity, size: Size) -> Size:
 
 
 def update(split: RolloutCapacity, size: Size, now: datetime) -> Size:
-    """Start an exchange that is due, or end one whose cause has gone."""
+    """Start an exchange of pods that is due, or end one that is no longer needed."""
     if not _is_possible(split, size):
         return replace(_end(size), unschedulable_since=None)
     size = _time_pending_pods(split, size, now)
@@ -81,7 +81,11 @@ def _end(size: Size) -> Size:
 
 
 def _find_lack(split: RolloutCapacity, size: Size) -> Lack | None:
-    """A refusal stays in the status for a while after the canary has stopped asking."""
+    """Return what the canary's missing pods lack, such as quota or a node, or None.
+
+    A refusal counts only while the canary still requests pods, because it stays in the status for a
+    while afterwards.
+    """
     canary = split.canary
     is_withdrawn = size.exchange_at and canary.placed >= canary.desired
     if canary.placed >= size.wanted or is_withdrawn or split.is_returning:
@@ -90,7 +94,10 @@ def _find_lack(split: RolloutCapacity, size: Size) -> Lack | None:
 
 
 def _time_pending_pods(split: RolloutCapacity, size: Size, now: datetime) -> Size:
-    """The stable version's reserve counts too, because its Pending pods keep it unready."""
+    """Record since when pods have been unschedulable, or clear that time.
+
+    The stable version's spare pods count too, because they keep it unready while they are Pending.
+    """
     stable = split.stable
     is_reserve = split.served and not size.exchange_at and stable.placed >= _count_fair(split, size)
     lacks = (_find_lack(split, size), is_reserve and stable.shortage and stable.shortage.lack)
@@ -100,7 +107,7 @@ def _time_pending_pods(split: RolloutCapacity, size: Size, now: datetime) -> Siz
 
 
 def _find_cause(split: RolloutCapacity, size: Size, now: datetime) -> Exchange | None:
-    """Return the exchange that starts now, or the running one with the room that is left."""
+    """Return the cause and the spare pods of an exchange that starts or continues, or None."""
     canary, shortage = split.canary, split.canary.shortage or split.stable.shortage
     if split.has_no_spare:
         return BY_PLAN
@@ -153,17 +160,23 @@ def _is_under_quota(size: Size) -> bool:
 
 
 def _count_planned_spare(split: RolloutCapacity, size: Size) -> int:
-    """Return the pods above the carriers that `maxSurge` allows, or 0 if the plan has none."""
+    """Return how many extra pods `maxSurge` allows, or 0 if the plan does not set it."""
     return max(split.max_surge.count_pods(size.needed), 1) if split.max_surge else 0
 
 
 def _count_fair(split: RolloutCapacity, size: Size) -> int:
-    """Return the pods that the giver's remaining share takes. It keeps one to return to."""
+    """Return the pods that the shrinking version needs for its remaining share.
+
+    It keeps at least one, so that traffic can return to it.
+    """
     return max(count_part(count_carriers(split, size), FULL_PERCENT - split.moved), 1)
 
 
 def count_kept(split: RolloutCapacity, size: Size) -> int:
-    """Return the giver's size for now: enough for its share, and no less than the taker needs."""
+    """Return the current size of the shrinking version.
+
+    It covers that version's share, and the traffic that the growing one cannot carry yet.
+    """
     fair, carriers = _count_fair(split, size), count_carriers(split, size)
     if split.is_returning:
         stable = split.stable  # pods that start or terminate take room, but carry nothing yet
@@ -182,8 +195,9 @@ def count_kept(split: RolloutCapacity, size: Size) -> int:
 def hand_over(
     split: RolloutCapacity, size: Size, pods: int, now: datetime
 ) -> tuple[Size, bool, Scale]:
-    """Shrink the giver to `pods`. Return the record, whether it is capped, and the taker's scale.
+    """Shrink the version that loses traffic to `pods`, so that the other one can grow.
 
+    Return the updated size, whether the shrinking version is capped, and the other one's scale.
     Under load, an autoscaler keeps a pod below any minimum, or takes it back until it has seen the
     lower share for one window. A longer cap would hide a load that rises.
     """
@@ -227,14 +241,17 @@ def limit_growth(split: RolloutCapacity, size: Size, pods: int, own: Pool, other
 def scale_taker(
     split: RolloutCapacity, size: Size, taker: Pool, pods: int, *, is_waiting: bool
 ) -> Scale:
-    """Return the taker's scale. While it waits for room, its autoscaler must not ask early."""
+    """Return the growing version's scale, capped while it waits for capacity.
+
+    Without the cap, its autoscaler would request pods too early.
+    """
     if is_waiting and (_is_under_quota(size) or (split.has_no_spare and split.room is not None)):
         return Scale(max(pods, min(taker.placed, taker.desired)), is_capped=True)
     return Scale(pods)
 
 
 def is_freeing_pod(size: Size) -> bool:
-    """Return whether the room for the next pod is on its way."""
+    """Return whether a pod is being stopped to free capacity for the next one."""
     return bool(size.exchange_at and size.handover and not size.handover.freed_at)
 
 

@@ -131,9 +131,10 @@ def evaluate_gate(gate: Gate, values: Sequence[float]) -> GateResult:
 def evaluate_stable(
     state: RolloutState, advice: str, watched: timedelta | None, *, has_risen: bool
 ) -> GateResult:
-    """Judge a source that responds. It is blind until it shows a client of the stable version.
+    """Judge whether a metrics source that responds can see the service's traffic.
 
-    `watched` is the time without probes in which it has counted, or None if it has no series.
+    That is proven only once it shows a client's request to the stable version. `watched` is the
+    time without probes in which it has counted, or None if it has no series.
     """
     if has_risen or state.is_stable_down or not state.stable_series:
         return GateResult("passed")

@@ -195,7 +195,10 @@ def _get_chances(state: RolloutState, now: datetime) -> tuple[float, float]:
 
 
 def _has_just_failed(state: RolloutState, now: datetime) -> bool:
-    """One outage can fail several gates, so each of them counts."""
+    """Return whether any gate has failed within `OUTAGE_SPACING`.
+
+    One outage can fail several gates, so all of them are considered.
+    """
     times = (tally.failed_at for tally in state.progress.tallies.values())
     return any(time and now - time < OUTAGE_SPACING for time in times)
 

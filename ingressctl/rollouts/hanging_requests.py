@@ -52,7 +52,7 @@ def add_to_sample(state: RolloutState, check: GateCheck, counted: Progress) -> P
 
 
 def find_wait(state: RolloutState, check: GateCheck) -> str:
-    """Return why a step that has passed its gates must go on, or ""."""
+    """Return why a step that has passed its gates must keep waiting, or ""."""
     progress = state.progress
     if check.is_idle or not state.request_timeout:
         return ""
@@ -112,11 +112,12 @@ def _describe_backlog(state: RolloutState, check: GateCheck) -> str:
 
 
 def _estimate_lost(sample: Sample, backlog: Backlog | None) -> int:
-    """Once the first timeout has passed, a healthy model's backlog only wavers.
+    """Estimate how many requests were abandoned or have been hanging since the sample.
 
-    Slow requests move one of its numbers, and streams the other. An abandoned request raises both,
-    which shows it even among open streams. On a route without a timeout, hanging requests stay
-    open instead, and raise the first number at every check, by more than chance does.
+    Once the first timeout has passed, a healthy model's backlog only fluctuates. Slow requests move
+    one of its numbers, and streams the other. An abandoned request raises both, which shows it even
+    among open streams. On a route without a timeout, hanging requests stay open instead, and raise
+    the first number at every check, by more than chance does.
     """
     if sample.backlog is None or backlog is None:
         return 0

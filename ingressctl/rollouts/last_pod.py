@@ -33,13 +33,13 @@ def stop_stable(size: Size, now: datetime) -> Size:
 
 
 def restart_stable(size: Size, now: datetime) -> Size:
-    """Give it back."""
+    """Begin to return the service's only pod to the stable version."""
     handover = Handover(0, is_canary=True, capped_until=now + STOP_TIME)
     return replace(size, exchange_at=None, handover=handover, outage_since=size.outage_since or now)
 
 
 def end_if_grown(split: RolloutCapacity, size: Size) -> Size:
-    """Let a canary that has grown to several pods give them back one by one, with no outage."""
+    """Switch to a gradual return if the canary has grown to several pods, to avoid an outage."""
     pods = split.canary.ready
     is_returning = size.is_stable_stopped and split.is_returning and split.is_gradual
     if is_returning and split.stable.limit(pods) > 1:
@@ -70,7 +70,10 @@ def decide(split: RolloutCapacity, size: Size, now: datetime) -> Sizing:
 
 
 def _may_keep_pod(split: RolloutCapacity) -> bool:
-    """A canary that serves keeps its pod when it is replaced by anything but its owner's edit."""
+    """Return whether the canary may keep the service's only pod.
+
+    A canary that serves keeps it even when it is replaced, unless its owner's edit replaces it.
+    """
     is_replaced = split.is_returning and split.is_gradual and not split.weight
     return split.is_open and split.is_wanted and not (is_replaced and split.may_stop_canary)
 
@@ -91,7 +94,11 @@ def _run_canary(split: RolloutCapacity, size: Size, now: datetime) -> Sizing:
 
 
 def _run_stable(split: RolloutCapacity, size: Size, now: datetime) -> Sizing:
-    """Waiting requests would make its autoscaler ask for more pods than the canary had room for."""
+    """Stop the canary, and restart the stable version with a cap on its pods.
+
+    Without the cap, waiting requests would make its autoscaler ask for more pods than the canary
+    had room for.
+    """
     stable = split.stable
     if stable.shortage:
         size = replace(size, fitting_pods=stable.placed)
@@ -107,6 +114,6 @@ def _run_stable(split: RolloutCapacity, size: Size, now: datetime) -> Sizing:
 
 
 def _wait_for_room(size: Size, others: int, own: int, now: datetime) -> datetime | None:
-    """Return until when a version must wait for the other pods to go, or None."""
+    """Return until when a version must wait for the other pods to terminate, or None."""
     due = size.handover.capped_until if size.handover else None
     return due if due and now < due and others and not own else None

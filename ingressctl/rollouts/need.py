@@ -39,7 +39,10 @@ def _measure_stable(split: RolloutCapacity, size: Size, *, is_resting: bool) -> 
 
 
 def _count_shown(split: RolloutCapacity, size: Size, measured: int, *, is_resting: bool) -> int:
-    """Return the most that an autoscaler has shown. A slow canary must not delay its rollback."""
+    """Return the highest need that an autoscaler has indicated.
+
+    The estimate from a slow canary is dropped when it ends, so that it does not delay its rollback.
+    """
     if split.is_open:
         readings = (
             read(split, size, is_resting=is_resting) for read in (_read_stable, _read_canary)
@@ -57,7 +60,10 @@ def count_stable_need(split: RolloutCapacity, size: Size) -> int:
 
 
 def _read_stable(split: RolloutCapacity, size: Size, *, is_resting: bool) -> int:
-    """Up to the need, its size may be the rollout's minimum, or left from a larger share."""
+    """Estimate the need from the stable version's desired pods, or return 0 if they show none.
+
+    A size up to the known need may only be the rollout's minimum, or be left from a larger share.
+    """
     stable = split.stable
     expected = size.needed if size.exchange_at or is_resting else size.measured
     if stable.desired <= max(stable.minimum, expected):
@@ -68,7 +74,11 @@ def _read_stable(split: RolloutCapacity, size: Size, *, is_resting: bool) -> int
 
 
 def _read_canary(split: RolloutCapacity, size: Size, *, is_resting: bool) -> int:
-    """Where room is short, one more pod may be mere rounding, and would stop an exchange."""
+    """Estimate the need from the canary's desired pods, or return 0 if they show none.
+
+    Where capacity is short, one more pod is ignored: it may be mere rounding, and would stop an
+    exchange.
+    """
     canary = split.canary
     is_room_short = size.exchange_at or canary.placed < canary.desired
     expected = size.wanted + 1 if is_room_short else size.wanted
@@ -78,7 +88,7 @@ def _read_canary(split: RolloutCapacity, size: Size, *, is_resting: bool) -> int
 
 
 def _read_both(split: RolloutCapacity, size: Size) -> int:
-    """Read an exchange in which both autoscalers hold more ready pods than their minima.
+    """Estimate the need during an exchange, if both versions run more pods than their minimums.
 
     One of those pods is rounding. The others exist, so this need leaves the exchange a spare pod.
     """

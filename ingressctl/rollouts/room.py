@@ -30,7 +30,10 @@ class Stall(NamedTuple):
 
 
 def assign(split: RolloutCapacity, result: Sizing, now: datetime) -> Sizing:
-    """Stop an idle canary whose room the serving version needs, or else watch its start."""
+    """Scale an idle canary to zero if the serving version needs its capacity.
+
+    Otherwise, watch a starting canary for a stall.
+    """
     size, has_traffic = result.size, bool(split.served or split.settled)
     is_starting = split.is_open and split.is_wanted
     if has_traffic:
@@ -57,7 +60,7 @@ def must_stop(split: RolloutCapacity) -> bool:
 
 
 def _watch_gap(split: RolloutCapacity, result: Sizing, size: Size, now: datetime) -> Sizing:
-    """Report the canary for which a pod has stopped, once it has stood still for too long."""
+    """Report a canary whose start has stalled for too long, after a stable pod stopped for it."""
     stable = split.stable
     is_freed = not stable.placed if size.is_stable_stopped else not exchange.is_freeing_pod(size)
     is_gap = size.outage_since and size.exchange_at and is_freed and not stable.terminating
@@ -71,7 +74,7 @@ def _watch_gap(split: RolloutCapacity, result: Sizing, size: Size, now: datetime
 
 
 def find_stall(pool: Pool, since: datetime) -> Stall | None:
-    """Return why a pod that nothing else serves for stands still, or None if it makes progress."""
+    """Return why a version without a ready pod cannot start one, or None if it is starting."""
     if pool.ready or (pool.placed and not (pool.failure or pool.shortage)):
         return None
     is_refused = pool.shortage and not pool.lacks_room

@@ -55,7 +55,10 @@ def decide(split: RolloutCapacity, stored: Size | None, now: datetime) -> Sizing
 
 
 def _is_exchanging_last_pod(split: RolloutCapacity, size: Size) -> bool:
-    """Once begun, that exchange is ended in order, even if the plan no longer allows it."""
+    """Return whether the stable version's only pod is stopped or restarting for the canary.
+
+    Once begun, that exchange is completed in order, even if the plan no longer allows it.
+    """
     return (size.is_stable_stopped or size.is_stable_restarting) and not split.is_promoted
 
 
@@ -89,7 +92,10 @@ def _observe(split: RolloutCapacity, size: Size, now: datetime) -> Size:
 
 
 def _restart_clocks(split: RolloutCapacity, size: Size, now: datetime) -> Size:
-    """Postpone the rest whenever traffic moves, and until a wait for a node has its exchange."""
+    """Postpone handing the sizes back to the autoscalers whenever traffic moves.
+
+    It is also postponed until a wait for a node has led to an exchange.
+    """
     basis, handover = size.basis, size.handover
     is_retaken = handover and handover.freed_at and split.stable.ready > handover.pods
     if basis and basis.weight != split.weight and is_retaken:
@@ -112,7 +118,10 @@ def _is_resting(size: Size, now: datetime) -> bool:
 
 
 def _surge(split: RolloutCapacity, size: Size) -> Sizing:
-    """Keep the stable version ready for all traffic, in the room that the canary leaves."""
+    """Size the canary beside a stable version that stays large enough for all traffic.
+
+    The stable version uses only the capacity that the canary leaves.
+    """
     stable, canary, whole = split.stable, split.canary, need.count_stable_need(split, size)
     for_its_share = count_part(whole, FULL_PERCENT - split.moved)
     spare = size.needed if split.room is None else split.room - 1  # KServe needs the last pod
@@ -131,7 +140,7 @@ def _surge(split: RolloutCapacity, size: Size) -> Sizing:
 
 
 def _exchange(split: RolloutCapacity, size: Size, now: datetime) -> Sizing:
-    """Shrink the stable version by the traffic that it has lost, and give the canary that room."""
+    """Shrink the stable version by the traffic that it has lost, and grow the canary instead."""
     kept = exchange.count_kept(split, size)
     size, is_capped, taker = exchange.hand_over(split, size, kept, now)
     kept = exchange.limit_growth(split, size, kept, split.stable, split.canary.placed)
@@ -149,12 +158,16 @@ def _limit_share(split: RolloutCapacity, size: Size) -> int:
 
 
 def _count_ready_carriers(split: RolloutCapacity, size: Size) -> int:
-    """If both versions together are short of pods, neither gets more than its part of them."""
+    """Return the number of pods that stands for all traffic when shares are computed.
+
+    It is at most the ready pods of both versions, so that in a shortage each gets traffic in
+    proportion to its pods.
+    """
     return min(exchange.count_carriers(split, size), split.canary.ready + split.stable.ready)
 
 
 def _advance(split: RolloutCapacity, result: Sizing, now: datetime) -> Sizing:
-    """Complete the sizes of a step with its rest, and with what it waits for."""
+    """Add a step's wait to its sizes, and lower the minimums once the rollout stands still."""
     canary, size = split.canary, result.size
     assert size is not None
     is_resting = _is_resting(size, now) or bool(size.lowered_at and now >= size.lowered_at)
@@ -186,12 +199,15 @@ def _could_overload(split: RolloutCapacity, size: Size) -> bool:
 
 
 def _lower(scale: Scale | None, minimum: int) -> Scale | None:
-    """Leave a version to its autoscaler. A rest undoes no exchange."""
+    """Lower the minimum so that the autoscaler decides. Keep a cap that frees capacity."""
     return scale if scale is None or scale.is_capped else Scale(min(scale.pods, minimum))
 
 
 def _unblock(split: RolloutCapacity, result: Sizing) -> Sizing:
-    """Before a share rises, withdraw the requests for pods that keep Knative from routing it."""
+    """Cap the versions at their scheduled pods before the canary's share rises.
+
+    Requests for pods that cannot be created would keep Knative from routing the new share.
+    """
     is_promoted = split.is_promoting and result.share == split.weight
     if result.share <= split.served and not is_promoted:
         return result
@@ -209,7 +225,7 @@ def _unblock(split: RolloutCapacity, result: Sizing) -> Sizing:
 
 
 def _cap(scale: Scale | None, pods: int) -> Scale | None:
-    """Keep a version at the pods that it has, unless it has none or is giving one up."""
+    """Cap a version at `pods`, unless that is zero or it already has a lower cap."""
     is_lower = scale and scale.is_capped and scale.pods <= pods
     return scale if is_lower or not pods else Scale(pods, is_capped=True)
 
@@ -239,7 +255,7 @@ def _return(split: RolloutCapacity, size: Size, now: datetime) -> Sizing:
 
 
 def _release(split: RolloutCapacity, size: Size, now: datetime) -> Sizing:
-    """Keep the serving version at the need until its autoscaler has seen the whole load."""
+    """Keep the serving version sized for all traffic until its autoscaler has measured that."""
     stable, is_resting = split.stable, _is_resting(size, now)
     needed = stable.limit(max(size.needed, stable.minimum))
     kept = Size(
@@ -266,7 +282,10 @@ def _release(split: RolloutCapacity, size: Size, now: datetime) -> Sizing:
 
 
 def _leave(split: RolloutCapacity) -> Sizing:
-    """A version without traffic keeps one pod for debugging, unless `room` takes it."""
+    """Scale a canary without traffic down to at most one pod, which is kept for debugging.
+
+    `room` may still stop that pod.
+    """
     canary = split.canary
     # Knative applies no minimum of 0 to a revision that is starting, so several first become one.
     pods = 1 if canary.placed > 1 else min(canary.minimum, canary.ready, 1)
@@ -274,7 +293,7 @@ def _leave(split: RolloutCapacity) -> Sizing:
 
 
 def _complete(split: RolloutCapacity, result: Sizing, now: datetime) -> Sizing:
-    """Add what is reported, and the time of the next decision."""
+    """Add the shortage, the outage and the wait to a sizing, and the time of the next decision."""
     size = result.size
     has_shortage = bool(split.stable.shortage or split.canary.shortage)
     if size is None:

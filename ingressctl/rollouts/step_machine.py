@@ -115,7 +115,10 @@ def _start(state: RolloutState, check: GateCheck | None, now: datetime) -> Decis
 
 
 def _reject(plan: Plan, progress: Progress, problem: str, check: GateCheck) -> Progress:
-    """Even an overloaded stable version is better than a canary that fails most requests."""
+    """Roll back a canary that has failed its gates, at once if most of its requests fail.
+
+    Even an overloaded stable version is better than such a canary.
+    """
     results = zip(plan.gates, check.results, strict=True)
     rates = (result.value or 0 for gate, result in results if gate.metric in _ERROR_METRICS)
     rejected = _roll_back(progress, problem)
@@ -266,7 +269,10 @@ def _is_costing_a_pod(state: RolloutState) -> bool:
 
 
 def _wait_during_outage(state: RolloutState, wait: Wait, now: datetime) -> Decision:
-    """Give the pod back at the timeout, whatever the canary waits for."""
+    """Wait for the canary that has the only pod, and restart the stable version at the timeout.
+
+    The timeout applies whatever the canary waits for.
+    """
     progress, message = state.progress, f"waiting for {wait.subject}"
     since = progress.waiting_since or now
     deadline = since + (state.plan.ready_timeout or DEFAULT_OUTAGE_TIMEOUT)
@@ -278,7 +284,11 @@ def _wait_during_outage(state: RolloutState, wait: Wait, now: datetime) -> Decis
 
 
 def _give_pod_back(state: RolloutState, message: str, now: datetime) -> Decision:
-    """An accepted model cannot be rejected. It waits for its owner's next edit instead."""
+    """Roll back a canary that has taken the only pod, or just restart the stable version.
+
+    The latter applies to an accepted model, which cannot be rejected, and waits for its owner's
+    next edit instead.
+    """
     progress = state.progress
     if not progress.is_accepted:
         return Decision(_roll_back(progress, message, "" if state.has_started else state.spec_hash))
@@ -289,7 +299,10 @@ def _give_pod_back(state: RolloutState, message: str, now: datetime) -> Decision
 
 
 def _stop_timeout(progress: Progress, now: datetime) -> Progress:
-    """A recovery from a crash does not give back the time that it took."""
+    """Stop the readiness timeout, and keep the elapsed time if the canary has crashed before.
+
+    A recovery from a crash must not reset the timeout.
+    """
     waited = progress.waited_seconds
     if progress.waiting_since and progress.recovered_at:
         waited += (now - progress.waiting_since).total_seconds()

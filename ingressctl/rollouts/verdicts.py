@@ -49,7 +49,7 @@ class History(Value, frozen=True):
 
     @property
     def is_stable_unchecked(self) -> bool:
-        """Whether that model has bypassed the plan."""
+        """Whether the stable model serves although the plan has not accepted it."""
         return bool(self.stable) and self.stable not in self.record.accepted
 
 
@@ -126,9 +126,10 @@ def decide_revision(
 def decide_observed(
     candidate: Candidate, history: History, *, has_stable: bool, is_stable: bool
 ) -> Progress:
-    """Like `decide_revision`, for the model of a Revision that KServe has created.
+    """Return the progress for the model of a Revision that KServe has created.
 
-    Until there is one, the model is "". Every rollout begins held, and only a promotion ends one.
+    This is the counterpart of `decide_revision`. Until there is one, the model is "". Every rollout
+    begins held, and only a promotion ends one.
     """
     first, stored = _build_first_step(candidate, history), history.progress
     model, held = candidate.model, rollouts.hold(first)
@@ -183,7 +184,10 @@ def _build_first_step(candidate: Candidate, history: History) -> Progress:
 
 
 def _name_runtime(runtime: str, first: Progress, history: History) -> str:
-    """Name what has made a new model of a spec that was accepted or under test, or return ""."""
+    """Return what changed the model although its spec is accepted or under test, or "".
+
+    That is its runtime, the image behind a tag, or KServe's configuration.
+    """
     stored, record = history.progress, history.record
     if first.model in record.accepted:
         return ""
@@ -235,7 +239,10 @@ def _predates_acceptance(progress: Progress) -> bool:
 
 
 def _serve_alone(first: Progress, stored: Progress | None, *, is_accepted: bool) -> Progress:
-    """Without a stable revision, the model gets all traffic. That accepts only a first model."""
+    """Give the model all traffic, because there is no stable revision.
+
+    Only a service's first model becomes accepted in this way.
+    """
     if is_accepted or stored is None or (stored.is_complete and stored.shortcut != "Unchecked"):
         return _complete(first, NO_ROLLOUT)
     return _leave_unchecked(first, _STABLE_LOST)
@@ -259,7 +266,10 @@ def _skip_steps(candidate: Candidate, first: Progress, stored: Progress | None) 
 
 
 def _recall_rejection(first: Progress, history: History) -> Progress | None:
-    """A rollout that was aborted before its Revision existed is only in the stored progress."""
+    """Return a rolled-back progress if the model was rejected before, or None.
+
+    A rollout that was aborted before its Revision existed is only in the stored progress.
+    """
     last = model_records.build_rejection(history.progress) if history.progress else None
     rejection = history.record.find_rejection(first)
     if last and not last.model and last.covers(first):

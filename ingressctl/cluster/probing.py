@@ -71,7 +71,7 @@ class _TrackingLoop(Loop):
 
 
 def run(requests: Coroutine[Any, Any, _T]) -> _T:
-    """Like `asyncio.run`, but leave no socket open.
+    """Run a coroutine as `asyncio.run` does, but leave no socket open.
 
     aiohttp forgets a TLS connection once it starts to close it, although the socket stays open
     until the server confirms that.

@@ -162,7 +162,7 @@ class WorkQueue:
         return ref, time.monotonic() - self._queued_at.pop(ref)
 
     def charge(self, ref: Ref, cpu_seconds: float) -> None:
-        """After a slow reconcile, pause its namespace for as long as it blocked the event loop."""
+        """Pause the namespace of a slow reconcile for as long as that blocked the event loop."""
         if cpu_seconds > SLOW_RECONCILE_SECONDS:
             loop, earlier = asyncio.get_running_loop(), self._paused.get(ref.namespace)
             if earlier is not None:
@@ -286,7 +286,7 @@ class WorkQueue:
             self._last_run_bulk.discard(ref)
 
     def _defer_for_cooldown(self, ref: Ref, priority: Priority) -> bool:
-        """If the object is cooling down, schedule it for afterwards and return True."""
+        """Schedule an object for the end of its cooldown, and return whether it has one."""
         finished = self._finished_at.pop(ref, None)
         remaining = 0.0 if finished is None else finished + self._cooldown - time.monotonic()
         if remaining <= 0.0:

@@ -85,6 +85,9 @@ def _has_generated_route(kind: Kind, namespace: str | None, reader: Reader) -> b
 
 
 def _is_new(obj: Raw, reader: Reader, now: datetime) -> bool:
-    """Another owner may have created the object for a route that it is about to write."""
+    """Return whether a shared object is too new to delete.
+
+    Another owner may have created the object for a route that it is about to write.
+    """
     created = parse_timestamp(obj["metadata"].get("creationTimestamp"))
     return reader.snapshot.is_live and bool(waits.wait(waits.LINGER_SECONDS, created, reader, now))

@@ -125,7 +125,7 @@ class ReconcileResult(Value, frozen=True):
 
     @property
     def gateway_wait(self) -> GatewayWait | None:
-        """What the route condition waits for, if only a gateway keeps it from being True."""
+        """The wait of the route condition, if only a gateway keeps that from being True."""
         return None if self.changes.blocked or self.shared.blocked else self.outcome.gateway_wait
 
     @property

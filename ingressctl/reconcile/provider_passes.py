@@ -81,7 +81,10 @@ def _add_routes(base: ProviderPass, other: ProviderPass, reader: Reader) -> Prov
 
 
 def _merge_outcome(base: Served, other: Served, reader: Reader) -> Outcome:
-    """Take from another pass only what concerns its own route objects."""
+    """Merge the deletions, patches and shared objects of another provider's pass.
+
+    Only those that concern its own route objects are taken.
+    """
     stored = [obj for obj in other.list_objects(reader) if kind_of(obj) not in base.kinds]
     stale = {
         ref_of(obj) for obj in stored if sync_and_prune.is_prunable(obj, other.outcome.keep, reader)

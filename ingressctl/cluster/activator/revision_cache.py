@@ -89,7 +89,10 @@ class _Index(Generic[T]):
 
 
 def _find_revision(obj: Raw) -> RevisionKey:
-    """A ServerlessService has its revision's name, and labels its Services with it."""
+    """Return the key of the revision that an object belongs to.
+
+    A ServerlessService has its revision's name, and labels its Services with it.
+    """
     ref = ref_of(obj)
     owner = None if ref.kind == "Revision" else labels_of(obj).get(keys.SERVERLESS_SERVICE)
     return RevisionKey(ref.namespace, owner or ref.name)

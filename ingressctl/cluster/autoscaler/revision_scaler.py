@@ -99,7 +99,10 @@ class RevisionScaler:
         self._task = self._scrape = None
 
     def _now(self) -> float:
-        """Each revision's clock has its own phase, which spreads the scrapes over the second."""
+        """Return the monotonic time plus this revision's offset.
+
+        The offsets spread the scrapes of all revisions over each second.
+        """
         return time.monotonic() + self._phase
 
     @property

@@ -138,7 +138,10 @@ class AutoscalerRuntime:
         self._clear_omitted(activator, report)
 
     def _clear_omitted(self, activator: str, report: Report) -> None:
-        """A report applies until the next, so a revision that is left out must be set to idle."""
+        """Clear an activator's load for the revisions that its report no longer lists.
+
+        A report applies until the next one, so they would otherwise never become idle.
+        """
         listed = {(stat.namespace, stat.name) for stat in report.stats}
         if report.kind == "arrival":
             self._reported.setdefault(activator, set()).update(listed)

@@ -67,7 +67,10 @@ class Scraper:
         self._has_mesh = False
 
     async def scrape(self, target: ScrapeTarget, pods: Sequence[Pod], window: float) -> Scrape:
-        """Prefer pods that are older than the stable `window`; new ones get less traffic."""
+        """Scrape a sample of the revision's pods.
+
+        Those older than the stable `window` are preferred, because new ones get less traffic.
+        """
         if not any(pod.address for pod in pods):
             return Scrape(failure=NO_ADDRESS)
         size = pod_stats.compute_sample_size(len(pods))
@@ -177,7 +180,10 @@ def _order_by_age(pods: Sequence[Pod], window: float) -> Iterator[str]:
 
 
 def _describe_failure(errors: Sequence[FetchFailure]) -> ScrapeFailure:
-    """The message names no pod, so that it does not change with every sample."""
+    """Summarize the errors of a scrape.
+
+    The message names no pod, so that it does not change with every sample.
+    """
     if not errors:
         return TOO_FEW_PODS
     return describe_collection_failure(f"port {pod_stats.PORT} {min(errors).cause}")

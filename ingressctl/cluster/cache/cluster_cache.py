@@ -118,7 +118,7 @@ class ClusterCache:
 
     @property
     def states(self) -> Mapping[tuple[Kind, str], InformerState]:
-        """Informer states by kind and namespace."""
+        """The informers' states by kind and namespace."""
         return self._states
 
     def has_complete_lists(self, kinds: Container[Kind]) -> bool:

@@ -153,7 +153,10 @@ class Informer:
         return delay
 
     def _has_nothing_stale(self) -> bool:
-        """After a failed list: the kind is not served, or is empty and marked as incomplete."""
+        """Return whether the cache holds no outdated object after a failed list.
+
+        That is so if the kind is not served, or if it is empty and marked as incomplete.
+        """
         if self.state in ("forbidden", "failing"):
             return not self._handler.known(self.resource, self.namespace, self._label)
         return self.state in ("absent", "isolated")
@@ -273,7 +276,7 @@ class Informer:
             self._handler.remove(ref, "")
 
     def _should_isolate(self, state: InformerState) -> bool:
-        """Return whether to go on without the namespace after this failure."""
+        """Return whether to continue without the namespace after this failure."""
         if not self.is_tenant:
             return False
         if self.state == "isolated":

@@ -77,7 +77,10 @@ class WatchStream:
         return self._backoff.next() if self.version == before else 0.0
 
     def _handle_line(self, line: bytes) -> None:
-        """Raises ApiStatusError for an ERROR event and TransportError for a truncated one."""
+        """Pass one watch event to the handler, and record its resource version.
+
+        Raises ApiStatusError for an ERROR event and TransportError for a truncated one.
+        """
         kind, text = decode_response(line, codec.decode_event)
         if kind == "ERROR":
             status = decode_response(text, codec.decode_object)

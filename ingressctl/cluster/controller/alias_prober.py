@@ -118,7 +118,10 @@ def judge(
 
 
 def _summarize(response: Response) -> tuple[int, str, bool]:
-    """Return what a gateway leaves as it is, and what tells its own errors from a model's."""
+    """Return a response's status and content type, and whether it has a body.
+
+    A gateway leaves these unchanged, and they distinguish its own errors from a model's.
+    """
     return response.status, response.headers.get("content-type", ""), bool(response.content)
 
 

@@ -49,7 +49,7 @@ class HopGate(BackgroundTask):
         return plan.without_routes(forwarding) if self._is_loading(result.ref) else plan
 
     def forget(self, ref: Ref) -> None:
-        """Let the owner's next move to the hop wait again."""
+        """Drop an owner's deadline, so that its next move to the second hop waits again."""
         self._deadlines.pop(ref, None)
 
 

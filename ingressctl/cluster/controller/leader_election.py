@@ -136,7 +136,7 @@ class LeaderElector:
         self._set_deadline(started + self._timing.deadline)
 
     def _limit_request(self) -> asyncio.Timeout:
-        """Give up on a leader's request while there is time to renew on another connection."""
+        """Return a timeout for a leader's request that leaves time to retry on a new connection."""
         return asyncio.timeout(self._timing.deadline * _REQUEST_SHARE if self.is_leader else None)
 
     def _set_deadline(self, deadline: float) -> None:

@@ -172,7 +172,10 @@ class MassChangeGuard(BackgroundTask):
                 await asyncio.sleep(POLL_SECONDS)
 
     def _refresh(self) -> None:
-        """Follow the cache. This runs before each step is written, so no removal precedes it."""
+        """Reload the baseline and the inputs if the cache has changed.
+
+        This runs before each result is written, so no host is removed before it.
+        """
         cache = self._cache
         observed = (
             cache.incomplete,
@@ -233,7 +236,11 @@ class MassChangeGuard(BackgroundTask):
             self._decide(review)
 
     def _decide(self, review: _Review) -> None:
-        """A hold ends by itself only when no host is left to protect, not when the share drops."""
+        """Accept the reviewed change, or hold and report it.
+
+        A hold ends by itself only when no host is left to protect, not when the share of affected
+        services drops.
+        """
         assert self._inputs is not None
         change_id = self._baseline.compute_change_id(self._inputs)
         affected = {self._find_service(ref): host for ref, host in review.protected.items() if host}
@@ -270,7 +277,10 @@ class MassChangeGuard(BackgroundTask):
             self._unsaved = None
 
     def _has_seen_services(self) -> bool:
-        """A review that could not list the services must not replace the baseline."""
+        """Return whether the list of services is complete, or no baseline exists yet.
+
+        A review that could not list the services must not replace the baseline.
+        """
         return self._baseline.inputs is None or self._cache.has_complete_lists(
             (kinds.INFERENCE_SERVICE,)
         )
@@ -296,7 +306,10 @@ class MassChangeGuard(BackgroundTask):
                 self._unsaved = None
 
     def _should_save(self) -> bool:
-        """An installation that is too small for a hold needs no baseline until it grows."""
+        """Return whether this replica should store the baseline.
+
+        An installation that is too small for a hold needs no baseline until it grows.
+        """
         return self._may_write() and (self._baseline != Baseline() or self._can_hold())
 
     def _can_hold(self) -> bool:
@@ -305,7 +318,11 @@ class MassChangeGuard(BackgroundTask):
         return bool(self._baseline.held) or len(self._list_objects()) >= self._options.minimum
 
     def _list_kinds(self) -> tuple[Kind, ...]:
-        """Knative Serving also runs without KServe's ConfigMap, but approvals need it."""
+        """Return the kinds whose hosts the guard protects.
+
+        Knative's kinds count only if KServe's ConfigMap exists: Serving runs without it, but
+        approvals need it.
+        """
         settings, guarded = self._cache.settings, self._sources
         if self._config and settings.replaces_serving:
             guarded += (ROUTE.identity,)

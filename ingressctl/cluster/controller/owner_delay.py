@@ -66,6 +66,9 @@ class OwnerDelay:
 
 
 def _is_new(obj: Raw) -> bool:
-    """An edited object never waits, because its next reconcile may withdraw a canary."""
+    """Return whether an object is in its first generation, and Ready is not yet True or False.
+
+    An edited object never waits, because its next reconcile may withdraw a canary.
+    """
     readiness = conditions.get_status(obj.get("status") or {}, "Ready")
     return obj["metadata"].get("generation") == 1 and readiness not in ("True", "False")

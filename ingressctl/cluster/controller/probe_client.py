@@ -127,7 +127,10 @@ def _encode(request: ProbeRequest) -> bytes:
 
 @cache
 def _get_tls_context() -> ssl.SSLContext:
-    """The certificate is not verified: a probe carries no secret, and its issuer is unknown."""
+    """Return a TLS context that verifies no certificate.
+
+    A probe carries no secret, and the certificate's issuer is unknown.
+    """
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
     context.check_hostname = False
     context.verify_mode = ssl.CERT_NONE

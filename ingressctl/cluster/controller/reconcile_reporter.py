@@ -139,7 +139,10 @@ class ReconcileReporter:
         )
 
     def _is_repeated(self, ref: Ref, plan: WritePlan) -> bool:
-        """A dry run never applies a plan, so every requeue would log the same writes again."""
+        """Record an object's write plan, and return whether it equals the previous one.
+
+        A dry run never applies a plan, so every requeue would log the same writes again.
+        """
         summary: dict[str, object] = {
             "apply": [apply.body for stage in plan.stages for apply in stage],
             "patch": [(str(patch.ref), patch.body) for patch in plan.patches],
@@ -200,7 +203,10 @@ class ReconcileReporter:
 
 
 def _get_event_reason(ref: Ref, finding: Finding) -> str:
-    """An LLMInferenceService gets no condition from ingressctl, so its problems become Events."""
+    """Return the reason of the Event for a finding, or "" if it gets none.
+
+    An LLMInferenceService gets no condition from ingressctl, so its problems become Events.
+    """
     is_unreported = (
         ref.group_kind == LLM_INFERENCE_SERVICE and findings.get_level(finding) != "info"
     )

@@ -88,6 +88,10 @@ class RestoreGate(BackgroundTask):
 
 
 def _list_keys(obj: Raw) -> list[tuple[str, str]]:
-    """A restore of many namespaces goes kind by kind, so one namespace can be quiet for long."""
+    """Return the keys under which restored objects are tracked: namespace and restore name.
+
+    A restore of many namespaces proceeds kind by kind, so one namespace can be quiet for a long
+    time.
+    """
     keys = (("namespace", ref_of(obj).namespace), ("restore", backups.get_restore_name(obj)))
     return [key for key in keys if key[1]]

@@ -343,7 +343,11 @@ class PlanWriter:
         return _decode_item(response, api_version, apply.ref)
 
     async def _report_conflict(self, apply: Apply, owner: Owner, result: WriteResult) -> None:
-        """Until the cache drops a deleted owner, the garbage collector looks like a rival."""
+        """Add the findings for a write conflict, unless the owner has been deleted.
+
+        Until the cache drops a deleted owner, the garbage collector looks like a competing
+        controller.
+        """
         if apply.stored is None:
             live = await self._read(owner.ref, owner.api_version)
             if live is None or is_terminating(live) or uid_of(live) != owner.uid:

@@ -121,7 +121,10 @@ async def resolve(sessions: Sessions, image: ImageReference, credentials: Sequen
 async def _resolve_with_any_scheme(
     sessions: Sessions, image: ImageReference, credential: str
 ) -> str:
-    """Registries in a private network may use plain HTTP, which carries no credentials."""
+    """Resolve a tag over HTTPS, and fall back to HTTP for a registry in a private network.
+
+    Plain HTTP carries no credentials, except to a loopback address.
+    """
     url = URL(f"https://{image.registry}/v2/{image.repository}/manifests/{image.tag}")
     try:
         return await _Lookup(sessions, image, credential).find_digest(url)
@@ -141,7 +144,10 @@ class _Lookup:
         self._sessions, self._image, self._credential = sessions, image, credential
 
     async def find_digest(self, url: URL) -> str:
-        """HEAD does not count against pull limits, but some registries omit the digest from it."""
+        """Return a manifest's digest from a HEAD request, or else compute it from a GET.
+
+        HEAD does not count against pull limits, but some registries omit the digest from it.
+        """
         response = await self._fetch_manifest("HEAD", url)
         digest = response.headers.get("Docker-Content-Digest", "")
         if DIGEST.fullmatch(digest):

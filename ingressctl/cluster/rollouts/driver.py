@@ -150,7 +150,10 @@ class RolloutDriver(PerOwnerTask[_PendingCheck | _PendingComparison | _PendingWa
     def _decide_by_comparison(
         self, ref: Ref, state: RolloutState, job: ComparisonJob, now: datetime
     ) -> Decision:
-        """A result is kept until it is stored, so that a failed write repeats no request."""
+        """Start a comparison if one is due, or apply the result of a finished one.
+
+        A result is kept until it is stored, so that a failed write repeats no request.
+        """
         key = (job, state.progress.revision, state.progress.checked_at)
         pending = self._owners.get(ref)
         if not isinstance(pending, _PendingComparison) or pending.key != key:
@@ -203,7 +206,10 @@ class RolloutDriver(PerOwnerTask[_PendingCheck | _PendingComparison | _PendingWa
 
 
 def _identify_answers(state: RolloutState) -> tuple[object, ...]:
-    """Each model and attempt records anew, because the requests may have changed with it."""
+    """Return the key of the stable version's recorded responses.
+
+    Each model and attempt gets a new recording, because the requests may have changed with it.
+    """
     return state.names["stable"], state.progress.revision
 
 

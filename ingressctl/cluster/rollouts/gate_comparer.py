@@ -220,7 +220,10 @@ class GateComparer:
             await asyncio.sleep(1 / REQUESTS_PER_SECOND)
 
     async def _load_requests(self, namespace: str, job: ComparisonJob) -> tuple[list[Request], str]:
-        """Read the ConfigMap for each run, so that the cache need not hold every ConfigMap."""
+        """Fetch and parse the ConfigMap with a comparison's requests.
+
+        It is fetched for each run, so that the cache need not hold every ConfigMap.
+        """
         await self._take_turn(namespace)
         path = kinds.BY_IDENTITY[CONFIG_MAP].path("v1", namespace)
         config_map = await self._client.get(f"{path}/{job.spec.config_map}")
@@ -240,7 +243,10 @@ class GateComparer:
 
 
 def _is_from_sidecar(response: Response) -> bool:
-    """Envoy's own error, as with stale endpoints, says nothing about the model."""
+    """Return whether a 502 or 503 comes from Envoy itself, as with stale endpoints.
+
+    Such an error is no evidence about the model.
+    """
     is_unavailable = response.status in (HTTPStatus.BAD_GATEWAY, HTTPStatus.SERVICE_UNAVAILABLE)
     return is_unavailable and "x-envoy-upstream-service-time" not in response.headers
 

@@ -88,7 +88,10 @@ class GateReader:
     async def _try_prometheus(
         self, namespace: str, state: RolloutState, now: datetime
     ) -> GateResult:
-        """A user's query need not have data yet, but Prometheus must accept it."""
+        """Check that Prometheus accepts the gates' queries and has data for the stable version.
+
+        A user's own query need not have data yet.
+        """
         stable, watched, has_risen = state.stable_series, None, False
         try:
             for gate in state.plan.gates:

@@ -57,7 +57,10 @@ def _keeps_series(state: RolloutState, result: ReconcileResult) -> bool:
 
 
 def add_observations(state: RolloutState, progress: Progress, stored: Progress | None) -> Progress:
-    """Return the decided progress with what is served. A share falls only once it has gone."""
+    """Add the served share, the wait and any outage to the decided progress.
+
+    The recorded share falls only once the gateways serve the lower one.
+    """
     share = progress.weight if state.share is None else state.share
     if not state.is_share_final and stored and stored.has_same_model(progress):
         share = max(share, stored.share)
@@ -95,7 +98,10 @@ def add_progress(plan: WritePlan, obj: Raw, progress: Progress) -> WritePlan:
 
 
 def _build_events(old: Progress | None, new: Progress) -> Iterator[Event]:
-    """The reconciler reports a bypass, which in Standard mode need not have a progress."""
+    """Yield the Events for a change of a rollout's progress.
+
+    A bypass is left to the reconciler, because in Standard mode it need not have a progress.
+    """
     if new.is_stable_down and not (old and old.is_stable_down):
         yield _build_event("Warning", "RolloutStableDown", new, new.outage)
     yield from outage_events.build(old, new)

@@ -147,7 +147,7 @@ class _Releaser:
         return held
 
     async def _hold(self, ref: Ref, components: Sequence[Pinned], held: frozenset[str]) -> None:
-        """Take the share from the unaccepted revisions, and then ask KServe for the same split."""
+        """Route all traffic to the stable revisions, and then ask KServe for the same split."""
         unaccepted = [item for item in components if item.name in held]
         for item in unaccepted:
             tags = route_pins.list_tags(item.route)
@@ -177,7 +177,10 @@ class _Releaser:
             await asyncio.sleep(POLL_SECONDS)
 
     async def _write_for_kserve(self, components: Sequence[Pinned], held: frozenset[str]) -> None:
-        """Give each held Knative Service its traffic. Knative asks no room for that edit."""
+        """Write each held Knative Service's traffic in KServe's place.
+
+        That edit needs no free quota.
+        """
         for item in components:
             traffic = route_pins.build_targets(
                 item.stable, FULL_PERCENT, route_pins.list_tags(item.route)
@@ -186,7 +189,10 @@ class _Releaser:
                 await merge(self._client, item.service, {"spec": {"traffic": traffic}})
 
     async def _read_components(self, owner: Ref, pins: Collection[str]) -> list[Pinned]:
-        """Return the predictor last, as a second run needs its pin to judge the others."""
+        """Read a service's pinned components, with the predictor last.
+
+        If the command is interrupted, a second run needs the predictor's pin to judge the others.
+        """
         found = []
         for name in sorted(pins):
             service = await self._get(Ref(*KNATIVE_SERVICE, owner.namespace, name))

@@ -102,7 +102,10 @@ def _list_serving(route: Raw) -> set[str]:
 
 
 async def _park(client: RestClient, obj: Raw) -> None:
-    """The PodAutoscaler comes after its Revision, so no autoscaler undoes the last scaling."""
+    """Disable autoscaling for a Revision or PodAutoscaler, and scale its Deployment to zero.
+
+    The PodAutoscaler is parked after its Revision, so no autoscaler undoes the last scaling.
+    """
     annotations = revision_overrides.diff_overrides(obj, {CLASS: PARKED})
     await merge(client, obj, {"metadata": {"annotations": annotations}})
     await scale(client, _find_deployment(obj), 0)
@@ -129,7 +132,10 @@ def _is_down(obj: Raw) -> bool:
 
 
 async def _restart_predictor(client: RestClient, obj: Raw) -> None:
-    """Only Standard mode has these Deployments. An HPA leaves one at zero replicas alone."""
+    """Scale the predictor's Deployment to one replica, and the canary's to zero.
+
+    An HPA never scales up from zero. Only Standard mode has these Deployments.
+    """
     service, progress = inferenceservices.parse_lenient(obj), rollouts.read_progress(obj)
     if not (service and progress):
         return

@@ -52,7 +52,7 @@ class HealthServer:
             await runner.cleanup()
 
     async def _handle_healthz(self, request: web.Request) -> web.Response:
-        """Always succeed: any response proves that the event loop is running."""
+        """Respond with 200, since any response proves that the event loop is running."""
         return web.Response(text="ok\n")
 
     async def _handle_readyz(self, request: web.Request) -> web.Response:

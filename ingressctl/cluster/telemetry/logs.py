@@ -35,9 +35,10 @@ def configure(log_format: LogFormat, level: str) -> None:
 
 
 def _is_closed_connection(record: logging.LogRecord) -> bool:
-    """uvloop logs a traceback if a TLS connection closes while it has data left to send.
+    """Return whether a log record is uvloop's traceback for a closed TLS connection.
 
-    asyncio logs no other lost connection, and the request that used it reports its own error.
+    uvloop logs one if the connection still has data to send. asyncio logs no other lost connection,
+    and the request that used it reports its own error.
     """
     error = record.exc_info[1] if record.exc_info else None
     is_closed = isinstance(error, RuntimeError) and str(error).endswith("the handler is closed")

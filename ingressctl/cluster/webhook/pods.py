@@ -87,5 +87,8 @@ def _build_path(mutator: PodMutator, ref: Ref) -> str:
 
 
 def _is_addressable(ref: Ref) -> bool:
-    """Names come from the pod, and must not lead the URL to another object."""
+    """Return whether a reference is safe to put into a URL.
+
+    Its names come from the pod, and must not make the URL point to another object.
+    """
     return all(part not in ("", ".", "..") and "/" not in part for part in ref[2:])

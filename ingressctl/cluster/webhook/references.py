@@ -49,7 +49,10 @@ class ReferenceFetcher:
         return found
 
     def _is_readable(self, ref: Ref) -> bool:
-        """Names come from the object, and must not lead the URL anywhere else."""
+        """Return whether the webhook may fetch an object.
+
+        Its names come from the admitted object, and must not make the URL point anywhere else.
+        """
         return (
             ref.group_kind in self._uncached
             and (not self._namespaces or ref.namespace in self._namespaces)

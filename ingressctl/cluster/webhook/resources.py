@@ -87,7 +87,7 @@ class ResourceWebhooks:
         return AdmissionResponse(patch=tuple(json_patch.diff(request.obj, stored)))
 
     async def mutate_rollout(self, request: AdmissionRequest) -> AdmissionResponse:
-        """Keep the fields of a hold on KServe's next revision, until they can go."""
+        """Keep the fields that hold back KServe's next revision, until they can be removed."""
         obj, old = request.obj, request.old
         if not self._was_or_is_managed(obj, old):
             return AdmissionResponse()
@@ -146,7 +146,10 @@ class ResourceWebhooks:
         return (warning,) if count else ()
 
     def _was_or_is_managed(self, obj: Raw, old: Raw | None) -> bool:
-        """A service that leaves the selector loses its plan."""
+        """Return whether the new or the old version of an object is managed.
+
+        A service that leaves the selector loses its plan.
+        """
         return any(self._is_managed(version, old) for version in (obj, old or obj))
 
     def _read_cache(self) -> Reader:

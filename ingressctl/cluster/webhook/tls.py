@@ -61,7 +61,11 @@ def _create_context() -> ssl.SSLContext:
 
 
 def _load_context(certificate: Certificate) -> ssl.SSLContext:
-    """The ssl module reads keys only from files, so use one that only this user can read."""
+    """Create a TLS context that presents the certificate.
+
+    The ssl module reads keys only from files, so the key passes through a temporary file that only
+    this user can read.
+    """
     context = _create_context()
     try:
         with tempfile.NamedTemporaryFile(suffix=".pem") as file:

@@ -94,14 +94,18 @@ class Admission:
 
 
 def _needs_own_timer(timeouts: Timeouts, remaining: float) -> bool:
-    """Timing a response's start delays it by a round trip from Envoy to this process.
+    """Return whether the activator must itself time the start of a response.
 
-    After a short wait, a long timeout is left to the queue-proxy.
+    That delays the response by a round trip from Envoy to this process. So after a short wait, a
+    long timeout is left to the queue-proxy.
     """
     has_waited = remaining < timeouts.from_arrival * (1 - _NEGLIGIBLE_WAIT)
     return bool(timeouts.once_started) and (has_waited or not timeouts.is_long)
 
 
 def _compute_margin(limit: float) -> float:
-    """A held request expires slightly early, or a gateway's equal timeout would hide the cause."""
+    """Return how long before its timeout a held request expires.
+
+    Without a margin, a gateway's equal timeout would hide the cause.
+    """
     return min(limit * _HOLD_MARGIN, _MAX_HOLD_MARGIN_SECONDS)

@@ -80,7 +80,10 @@ class Request:
     def _resume(
         self, metadata: _Pairs, headers: Mapping[str, str], request_id: str, *, reports_start: bool
     ) -> None:
-        """Encoding is slow and only the ID is new for each request, so the rest is cached."""
+        """Send Envoy the message that lets a held request continue.
+
+        Encoding is slow and only the ID is new for each request, so the rest is cached.
+        """
         is_small = sum(map(len, headers.values())) <= _MAX_CACHED_BYTES
         encode = _encode_resumption if is_small else _encode_resumption.__wrapped__
         message = encode(metadata, tuple(headers.items()), reports_start=reports_start)

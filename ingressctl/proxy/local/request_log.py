@@ -34,7 +34,10 @@ class RequestLog:
         report: Callable[[str], None],
         on_failure: Callable[[Service | None], None] | None = None,
     ) -> None:
-        """`on_failure` gets the Service of each server error, or None if a graph hides it."""
+        """Start an empty log.
+
+        `on_failure` gets the Service of each server error, or None if a graph hides it.
+        """
         self._report, self._on_failure = report, on_failure
         self.tags: Sequence[TagRoute] = ()
         """The tags that are being served."""

@@ -138,7 +138,7 @@ class DeltaSession:
 
     @property
     def draining(self) -> frozenset[str]:
-        """Clusters that have no route left but may still have requests in flight."""
+        """The clusters that have no route left but may still have requests in flight."""
         if self._drained is None or self._has_pending_routing():
             return frozenset()
         removed = (

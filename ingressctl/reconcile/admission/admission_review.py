@@ -92,7 +92,7 @@ def review(
 
 
 def _explain_panic(refusal: FieldError) -> FieldError:
-    """Say whose answer a Go panic is, since it reads as if the command had crashed."""
+    """Reword the panic of KServe's webhook, which would read as if this command had crashed."""
     if not refusal.message.startswith("panic: "):
         return refusal
     text = f'the predictor has no model or container; KServe\'s webhook answers "{refusal.message}"'

@@ -121,7 +121,7 @@ def find_harms(obj: Raw, old: Raw, reader: Reader) -> tuple[Harm, ...]:
 def _add_harms(
     decision: Decision, obj: Raw, old: Raw, reader: Reader, is_deployer: bool
 ) -> Decision:
-    """Deny an edit for the harms that refuse its writer, or else warn of all of them."""
+    """Deny an edit if one of its harms is refused for this client, or else warn of all of them."""
     harms = find_harms(obj, old, reader)
     if refused := [harm for harm in harms if harm.is_refused(is_deployer=is_deployer)]:
         return Decision(tuple(harm.to_refusal() for harm in refused), decision.existing)

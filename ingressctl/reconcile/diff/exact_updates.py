@@ -62,7 +62,10 @@ def _diff_content(stored: Raw, desired: Raw) -> Fields:
 
 
 def _diff_deployment(stored: Raw, desired: Raw) -> Fields:
-    """A removed field looks like a default, so new metadata (a hash label) replaces the spec."""
+    """Return the spec with which to update a Deployment, or nothing if it is up to date.
+
+    A removed field looks like a default, so new metadata (a hash label) replaces the spec.
+    """
     current = stored.get("spec") or {}
     kept = {key: current[key] for key in ("replicas", "selector") if key in current}
     spec = workloads.keep_restart(stored, {**desired["spec"], **kept})
@@ -79,9 +82,10 @@ def _diff_autoscaler(stored: Raw, desired: Raw) -> Fields:
 
 
 def _diff_service(stored: Raw, desired: Raw) -> Fields:
-    """A cluster IP can be added or removed only by way of the type ExternalName.
+    """Return the spec with which to update a Service, or nothing if it is up to date.
 
-    Recreating the Service instead could lose a label that makes a Route's tag private.
+    A cluster IP can be added or removed only by way of the type ExternalName. Recreating the
+    Service instead could lose a label that makes a Route's tag private.
     """
     current = stored.get("spec") or {}
     if is_alias(desired) != is_alias(stored) or (is_alias(desired) and current.get("clusterIP")):
@@ -99,7 +103,10 @@ def _diff_endpoints(stored: Raw, desired: Raw) -> Fields:
 
 
 def _is_same(first: Any, second: Any, normalize: Callable[[Any], Any]) -> bool:
-    """Most values are equal as they are, which takes a fraction of the time to find out."""
+    """Return whether two values are equal, as they are or after normalization.
+
+    Most are equal as they are, which is much faster to check.
+    """
     return bool(first == second or normalize(first) == normalize(second))
 
 

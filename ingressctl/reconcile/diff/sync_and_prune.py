@@ -151,7 +151,11 @@ def compute_update(stored: Raw, desired: Raw, reader: Reader) -> Raw | None:
 
 
 def _is_compared_loosely(route: Raw, reader: Reader) -> bool:
-    """KServe's comparison misses removed fields, so it applies only to what KServe could write."""
+    """Return whether a route is compared as KServe would compare it.
+
+    That comparison misses removed fields, so it applies only to routes that KServe could have
+    written.
+    """
     if reader.is_enabled(Switch.EXACT_ROUTE_UPDATES):
         return False
     spec = route.get("spec") or {}

@@ -40,7 +40,7 @@ def is_workload(obj: Raw) -> bool:
 
 
 def changes_ports(stored: Raw, desired: Raw) -> bool:
-    """Whether a Service update adds a port or points one at another container port."""
+    """Return whether a Service update adds a port or points one at another container port."""
     if (desired.get("apiVersion"), desired.get("kind")) != ("v1", "Service"):
         return False
     return not _port_targets(desired) <= _port_targets(stored)

@@ -93,7 +93,10 @@ def _list_configured(obj: Raw, view: Replay, reader: Reader) -> set[tuple[Kind, 
 
 
 def _find_removed(step: ReconcileResult, reader: Reader) -> set[Address]:
-    """The shared objects count too, because one of them is the route of the model host."""
+    """Return the addresses that a reconcile stops serving.
+
+    The shared objects count too, because one of them is the route of the model host.
+    """
     refs = (
         ref
         for changes in (step.changes, step.shared)
@@ -127,7 +130,10 @@ def _iter_addresses(route: Raw, reader: Reader) -> Iterator[Address]:
 
 
 def _may_be_served(route: Raw, gateway: str, reader: Reader) -> bool:
-    """A gateway that does not exist has no clients, so the correction of a typo is not held."""
+    """Return whether a stored route may be served at a gateway.
+
+    A gateway that does not exist has no clients, so the correction of a typo is not held.
+    """
     ref = ref_of(route)
     if ref.group_kind == HTTP_ROUTE:
         return any(

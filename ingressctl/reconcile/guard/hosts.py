@@ -79,7 +79,7 @@ class HostReader:
     def _read_table(
         self, provider: Provider, routes: list[Raw]
     ) -> list[tuple[Ref, tuple[str, ...]]]:
-        """Ask the provider, for kinds that keep their hosts in a field of their own."""
+        """Return each route's hosts from the provider's table, for kinds with their own fields."""
         reader = Reader(self._cache, self._settings, providers=self._providers)
         table = provider.read(routes, reads=reader)
         return [(rule.source, entry.hosts) for entry in table.hosts for rule in entry.rules]
@@ -169,6 +169,6 @@ def omit_alias(names: set[str], owner: Ref) -> set[str]:
 
 
 def is_cluster_local(host: str, owner: Ref, cluster_domain: str) -> bool:
-    """Whether a host is an in-cluster name, in its full or a short form."""
+    """Return whether a host is an in-cluster name, in its full or a short form."""
     short = f"{owner.name}.{owner.namespace}"
     return host.endswith(f".svc.{cluster_domain}") or host in (short, f"{short}.svc")

@@ -161,7 +161,7 @@ class Protector:
     def _keep_gateways(
         self, obj: Raw, step: ReconcileResult, old: ReconcileResult
     ) -> Protection | None:
-        """Keep routes from a gateway that is missing, or that Knative's held hosts are not at."""
+        """Keep the old routes if the new gateway is missing, or lacks Knative's held hosts."""
         reader = Reader(self._cache, self._settings, providers=self._providers)
         before, after = gateways.list_used(old, reader), gateways.list_used(step, reader)
         if before <= after:
@@ -195,7 +195,10 @@ class Protector:
         evidence: HostEvidence,
         removed: set[str],
     ) -> set[str]:
-        """What the accepted settings remove as well is due to the user, or else to an upgrade."""
+        """Return the removed hosts that are due to the user's edit, and not to the settings.
+
+        A host that the accepted settings remove as well is due to the user, or else to an upgrade.
+        """
         regardless = self._reader.find_removed(evidence, old) if old else set()
         if self._is_upgrade:
             regardless = user_edits.find_hosts(obj, step, evidence, regardless)
@@ -264,7 +267,10 @@ class Protector:
         return Protection(replace(old, lookups=(*old.lookups, *reader.lookups)), frozenset(saved))
 
     def _is_new_part_of_held_service(self, route: Raw, step: ReconcileResult) -> bool:
-        """A held service reports an added component at its old domain, so that must answer too."""
+        """Return whether a changed route belongs to a service whose hosts the guard holds.
+
+        Such a service reports an added component at its old domain, so that host must answer too.
+        """
         owner = route_labels.find_owner(route)
         service = self._cache.get(owner) if owner and not step.changes.is_empty else None
         if service is None or self._before is None:
@@ -320,7 +326,7 @@ class Protector:
         return (step.outcome.provider or self._settings.provider) in self._xds_providers
 
     def _keeps_unknown_routes(self, old: ReconcileResult) -> bool:
-        """Whether Envoy may have routes that cannot be built now, as for an unready service."""
+        """Return whether Envoy may have routes that cannot be built, as for an unready service."""
         return old.outcome.keep.retains_any and self._may_use_xds(old)
 
     def _select_public(self, step: ReconcileResult, names: set[str]) -> set[str]:
@@ -389,7 +395,10 @@ class Protector:
 def _keep(
     old: ReconcileResult, names: set[str], missing: set[str], reader: Reader
 ) -> Protection | None:
-    """Prefer `old` if that saves a host. The lookups end the hold if the gateway appears."""
+    """Return a protection that keeps the old result, or None if it would save no host.
+
+    It records the reader's lookups, so that the hold ends if the gateway appears.
+    """
     if not names:
         return None
     step = replace(old, lookups=(*old.lookups, *reader.lookups))

@@ -14,7 +14,7 @@ from ingressctl.reconcile.guard.replay import Replay
 
 
 def is_pending(obj: Raw, outcome: Outcome) -> bool:
-    """Whether routes are kept until the service recovers, rather than at the user's request."""
+    """Return whether routes are kept until the service recovers, and not at the user's request."""
     opted_out_of_updates = outcome.keep.frozen and not outcome.errors
     return outcome.keep.retains_any and not opted_out_of_updates and not is_paused(obj)
 

@@ -160,7 +160,10 @@ BASE = Role(
 
 
 def _allow_revision_upkeep(*when: Feature) -> tuple[PolicyRule, ...]:
-    """A rollout scales revisions, parks retired ones, and edits the KIngress of a frozen Route."""
+    """Return the RBAC rules with which a rollout manages revisions.
+
+    It scales them, parks retired ones, and edits the KIngress of a frozen Route.
+    """
     resources = (REVISION, POD_AUTOSCALER, KINGRESS_RESOURCE)
     scale = replace(_allow_write(DEPLOYMENT, *when), resource="deployments/scale", verbs=("patch",))
     return (

@@ -121,7 +121,7 @@ def list_public_knative_services(obj: Raw, outcome: Outcome, reader: Reader) -> 
 def _hide_service(
     obj: Raw, service: Raw, outcome: Outcome, obstacle: Finding, reader: Reader
 ) -> tuple[Outcome, Finding]:
-    """Take the public hosts from the owner's Knative Services, or report that they stay."""
+    """Remove the public hosts of the owner's Knative Services, or report that they stay."""
     if "workloads" in reader.settings.write:
         return visibility.make_private(obj, outcome, reader), obstacle
     if adapter_registry.find_class_provider(_find_class(service, reader), reader):

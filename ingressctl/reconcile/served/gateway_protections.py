@@ -24,7 +24,7 @@ PROVIDER = "gateway_api"
 
 
 def restrict(served: Served, reader: Reader) -> Served:
-    """Keep the owner away from a gateway that would not enforce its SecurityPolicy."""
+    """Withhold the routes of a gateway that would not enforce the owner's SecurityPolicy."""
     is_other_provider = PROVIDER in reader.providers and served.outcome.provider != PROVIDER
     if not (is_other_provider and reader.snapshot.has_any(policies.SECURITY)):
         return served
@@ -67,7 +67,10 @@ def _predict_routes(served: Served, reader: Reader) -> list[Raw]:
 
 
 def _is_waived(policy: Ref, obj: Raw, reader: Reader) -> bool:
-    """A tenant can waive a policy of another namespace only if it may set the annotation."""
+    """Return whether a service waives the protection of a SecurityPolicy.
+
+    A tenant can waive a policy of another namespace only if it may set the annotation.
+    """
     annotations = dict(annotations_of(obj))
     if policy.namespace != ref_of(obj).namespace:
         annotations = ingress_protections.filter_by_tenant(obj, annotations, reader)

@@ -45,7 +45,7 @@ from ingressctl.sources import registry
 
 
 def restrict(served: Served, reader: Reader) -> Served:
-    """Keep the owner away from a gateway that would not enforce its annotations."""
+    """Withhold the routes of a gateway that would not enforce the owner's annotations."""
     obj = served.obj
     if served.is_restricted or kind_of(obj) not in KSERVE:
         return served
@@ -162,14 +162,20 @@ def _list_ignored(
 
 
 def _list_waived(obj: Raw, candidates: list[str], reader: Reader) -> Collection[str]:
-    """A tenant cannot waive an annotation that it may not override."""
+    """Return the protective annotations that a service waives.
+
+    A tenant cannot waive an annotation that it may not override.
+    """
     if not privacy_signs.is_waived(obj):
         return ()
     return filter_by_tenant(obj, dict.fromkeys(candidates, ""), reader)
 
 
 def _is_enforced(key: str, served: Served, ingress: Raw | None, reader: Reader) -> bool | None:
-    """A gateway of an unknown product gets the benefit of the doubt, except in a move."""
+    """Return whether a route's gateway enforces an Ingress annotation, or None if unknown.
+
+    A gateway of an unknown product is assumed to enforce it, except in a move between gateways.
+    """
     if not _writes_ingress(served, reader):
         kinds = reader.providers[served.outcome.provider].kinds
         if not controller_annotations.may_apply_to(key, kinds):

@@ -86,7 +86,7 @@ def _add_former_hosts(served: Served, reader: Reader, now: datetime | None) -> S
 
 
 def _add_hop_routes(served: Served, reader: Reader, now: datetime | None) -> Served:
-    """Give the second hop the routes of an owner that takes it, or has only just left it."""
+    """Add the second hop's routes for an owner that uses it, or has only just stopped doing so."""
     obj, outcome = served.obj, served.outcome
     hop = envoy_hop.load(reader) if outcome.provider else None
     if hop is None:

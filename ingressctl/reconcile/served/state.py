@@ -103,7 +103,7 @@ class Served(Value, frozen=True):
         return replace(changed, proxied=_map(self.proxied, change))
 
     def map_retained(self, change: Callable[[Route], Route]) -> Served:
-        """Like `map_routes`, for the retained xDS routes only."""
+        """Apply a change to each retained xDS route, and to no other."""
         if not self.retained:
             return self
         proxied = _map(

@@ -132,7 +132,11 @@ class ConflictTracker:
 
 
 def _has_same_generation(last: _LastWrite, apply: Apply) -> bool:
-    """A Deployment's status changes throughout a rollout, which reverts nothing."""
+    """Return whether an object still has the generation of the last apply.
+
+    Its resource version would not do: a Deployment's status changes throughout a rollout, which
+    reverts nothing.
+    """
     if last.generation is None or apply.stored is None or apply.method != "apply":
         return False
     return bool(apply.stored["metadata"].get("generation") == last.generation)

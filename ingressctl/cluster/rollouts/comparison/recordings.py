@@ -33,7 +33,10 @@ class Recording:
         self._turns: dict[str, asyncio.Lock] = {}
 
     def start(self, requests: list[Request]) -> None:
-        """Keep the requests too, because their ConfigMap may change. Raises NoMemoryError."""
+        """Start a recording, and keep the requests, because their ConfigMap may change.
+
+        Raises NoMemoryError.
+        """
         self.size, self._responses = 0, {}
         self._add_size(sum(len(request.content) for request in requests))
         self.requests = requests

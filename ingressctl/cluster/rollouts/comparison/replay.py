@@ -221,7 +221,7 @@ class Replay:
 
 
 async def _gather(*calls: Awaitable[_T]) -> list[_T]:
-    """Like `asyncio.gather`, but no call goes on after another has failed."""
+    """Await all calls, and cancel the others as soon as one fails."""
     tasks = [asyncio.ensure_future(call) for call in calls]
     try:
         return await asyncio.gather(*tasks)

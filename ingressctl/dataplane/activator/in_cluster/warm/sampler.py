@@ -26,7 +26,7 @@ class WarmSampler:
         self._task: asyncio.Task[None] | None = None
 
     def reset(self) -> None:
-        """Expect the counters of an Envoy that has just started."""
+        """Restart the counters at zero, for an Envoy that has just started."""
         self.stop()
         self._meter = WarmMeter(starts_at_zero=True)
         self._on_sample({})

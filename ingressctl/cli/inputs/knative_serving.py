@@ -47,7 +47,9 @@ def detect_in_files(objects: Iterable[Raw], settings: Settings, printer: Printer
     written = {ref_of(obj): None for obj in objects if _is_new_workload(obj)}
     if _has_gateway_api_layer(objects, settings):
         # What such Gateways admit, and the grants for them, follow only from real KIngresses.
-        models = {ref_of(obj): None for obj in objects if _is_new_model(obj)}
+        exported = {ref_of(obj) for obj in objects if overlay.is_live(obj)}
+        refs = (ref_of(obj) for obj in objects if kind_of(obj) in route_labels.BY_KIND)
+        models = {ref: None for ref in refs if ref not in exported}
         obstacles = {ref: text for ref, text in obstacles.items() if ref not in models}
         written |= models
     if left_out := [ref for ref in written if ref in obstacles]:
@@ -85,10 +87,6 @@ def _has_gateway_api_layer(objects: list[Raw], settings: Settings) -> bool:
         and any(ref_of(obj) == config and not overlay.is_live(obj) for obj in objects)
         and any(kind_of(obj) == GATEWAY for obj in objects)
     )
-
-
-def _is_new_model(obj: Raw) -> bool:
-    return kind_of(obj) in route_labels.BY_KIND and not overlay.is_live(obj)
 
 
 def _is_new_workload(obj: Raw) -> bool:

@@ -191,7 +191,7 @@ def list_followed(preview: ObjectChanges, after: Simulation, settings: Settings)
     pending = {
         ref_of(obj)[2:]
         for obj in after.snapshot.list(KNATIVE_SERVICE)
-        if obj is not simulated.get(ref_of(obj))
+        if obj is not simulated.get(ref_of(obj)) or settings.is_predicted(obj)
     }
     ingresses = (*preview.overlay.base.list(KNATIVE_INGRESS), *simulated.list(KNATIVE_INGRESS))
     return frozenset(ref for ref in map(ref_of, ingresses) if ref[2:] not in pending)

@@ -1,6 +1,7 @@
 """Files and a dump of the cluster that they settled in give the same findings for an edit."""
 
 import json
+from dataclasses import replace
 from random import Random
 
 import pytest
@@ -12,6 +13,7 @@ from tests.simulator import installations
 from tests.simulator.cluster import Cluster
 from tests.simulator.gate import measurement
 from tests.simulator.gate.repository import Repository, draw_edit
+from tests.simulator.manifests import NAMES, Desired
 
 LAST_APPLIED = "kubectl.kubernetes.io/last-applied-configuration"
 EDITS_PER_SEED = 4
@@ -64,3 +66,16 @@ def test_files_and_a_dump_give_the_same_findings(seed, tmp_path):
             new = measurement.write(tmp_path / "new.json", after.build().values())
             edit = (name, measurement.describe_edit(before, after))
             assert list_introduced(new, files) == list_introduced(new, stored), edit
+
+
+@pytest.mark.parametrize("adds_model", [False, True])
+def test_a_dump_without_the_controller_shows_the_hosts_that_knative_loses(adds_model, tmp_path):
+    other = Desired("Knative", "", names=NAMES._replace(name="n"))
+    before = Repository(installations.GATEWAY_API, Desired("Knative", ""), other)
+    after = replace(before, main=replace(before.main, domain="example.net"))
+    objects = after.build()
+    if adds_model:
+        objects |= replace(other, names=NAMES._replace(name="added")).build()
+    stored = measurement.write(tmp_path / "dump.json", dump(before, 1))
+    done = measurement.run_gate(measurement.write(tmp_path / "new.json", objects.values()), stored)
+    assert "http://m-team-a.example.com and 1 more will stop answering" in done.out

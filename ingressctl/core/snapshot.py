@@ -197,7 +197,7 @@ class Snapshot:
         return result
 
     def apply_change(self, objects: Iterable[Raw], *, without: Iterable[Ref] = ()) -> Snapshot:
-        """Like `overlay`, for a user's change. The result has this snapshot as `previous`."""
+        """Overlay a user's change, and keep this snapshot as the result's `previous`."""
         result = self.overlay(objects, without=without)
         result.previous = self
         return result
@@ -428,7 +428,10 @@ class Reader:
         return value, inner
 
     def derived_from(self, obj: Raw, key: Any, make: Callable[[Reader], T]) -> T:
-        """Like `derived`, for a value of one object. A controller's cache does not keep it."""
+        """Compute a value of one object, and cache it as `derived` does.
+
+        A controller's cache does not keep it.
+        """
         ref = ref_of(obj)
         if self.snapshot.is_live or self.snapshot.get(ref) is not obj:
             return make(self)

@@ -397,7 +397,10 @@ class Controller:
         return await self._writer.adopt(obj, orphans)
 
     async def _load_secrets(self, obj: Raw, result: ReconcileResult) -> None:
-        """Until they can be read, proxies serve the routes as they do for an invalid Secret."""
+        """Load the Secrets that an object's routes use.
+
+        If they cannot be read, publish the routes as for an invalid Secret, and raise the error.
+        """
         try:
             await self._secrets.load(result.ref)
         except (ApiStatusError, TransportError):
@@ -439,7 +442,10 @@ class Controller:
     def _advance_rollout(
         self, obj: Raw, result: ReconcileResult, plan: planner.WritePlan
     ) -> planner.WritePlan:
-        """Only the leader advances a rollout. Other replicas follow the stored progress."""
+        """Advance an object's rollout, and return the updated write plan.
+
+        Only the leader does so. Other replicas read the stored progress.
+        """
         if not (self._may_write() and rollouts.has_plan_or_state(obj)):
             self._rollouts.forget(result.ref)
             return plan

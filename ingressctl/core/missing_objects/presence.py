@@ -88,9 +88,9 @@ def is_missing(ref: Ref, reader: Reader, *, port: int = 0) -> bool:
 
 
 def has_proof(ref: Ref, kinds: Collection[Kind], reader: Reader) -> bool:
-    """Return whether an exported object's status may stand in for objects of these kinds.
+    """Return whether an exported object's status is enough to assume objects of these kinds.
 
-    It may not if the change deletes one. Nor can a stand-in be compared with the workloads that
+    It is not if the change deletes one. Nor can assumed objects be compared with the workloads that
     ingressctl has already written.
     """
     settings = reader.settings

@@ -52,7 +52,10 @@ def find(gateway: Ref, reader: Reader) -> GatewayService | None:
 
 
 def _predict(gateway: Raw, reader: Reader) -> GatewayService | None:
-    """Only the Services of Istio and Envoy Gateway are known, and only without fixed addresses."""
+    """Predict the Service that a Gateway's controller creates, or return None.
+
+    Only the Services of Istio and Envoy Gateway are known, and only without fixed addresses.
+    """
     spec, own = get_mapping(gateway, "spec"), ref_of(gateway)
     if spec.get("addresses"):
         return None

@@ -66,7 +66,11 @@ def is_injected_label(key: str) -> bool:
 
 
 def _evaluate_side(own: Pods, peer: Pods, port: Port, reader: Reader, direction: str) -> Verdict:
-    """Pods that no policy selects are open. Otherwise any one rule of those policies admits."""
+    """Evaluate the ingress or egress policies of one end of a connection.
+
+    Pods that no policy selects admit everything. Otherwise one matching rule in any selecting
+    policy is enough.
+    """
     selecting: dict[Ref, bool | None] = {}
     admissions = []
     read_rules = Bound(_read_rules, own, direction)
@@ -99,7 +103,10 @@ def _read_rules(
 
 
 def _has_direction(spec: Raw, direction: str) -> bool:
-    """Without `policyTypes`, a policy covers ingress, and egress if it has such rules."""
+    """Return whether a NetworkPolicy covers a direction.
+
+    Without `policyTypes`, a policy covers ingress, and egress if it has such rules.
+    """
     if types := get_list(spec, "policyTypes"):
         return direction.capitalize() in types
     return direction == "ingress" or bool(spec.get("egress"))

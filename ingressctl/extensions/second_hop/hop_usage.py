@@ -43,7 +43,7 @@ def select(obj: Raw, access: Access | None, provider: str, reader: Reader) -> En
 
 
 def select_declared(obj: Raw, provider: str, reader: Reader) -> EnvoyHop | None:
-    """Like `select`, for an object that inherits no policy."""
+    """Select the second hop by the object's own policy, for an object that inherits none."""
     if envoy_hop.find(provider, reader) is None:
         return None
     return select(obj, policy.read_declared(obj), provider, reader)

@@ -100,7 +100,10 @@ def _is_free(host: str, kingress: Raw, reader: Reader) -> bool:
 
 
 def _add_copies(child: Child, renames: dict[str, str]) -> Child:
-    """A copy follows its original, because the order tells which tag a public rule belongs to."""
+    """Add a copy of each renamed KIngress rule, with the new host.
+
+    A copy follows its original, because the order shows which tag a public rule belongs to.
+    """
     if child.ref.group_kind != ingresses.KIND:
         return child
     rules = []

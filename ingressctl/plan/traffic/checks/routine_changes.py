@@ -146,7 +146,10 @@ def _list_versions(service: Raw | None) -> set[str]:
 
 
 def _list_ended_tags(old: Raw | None, new: Raw | None) -> set[str]:
-    """All components share the header's values, so `prev` may end with any of their splits."""
+    """Return the tags of removed canaries, and `prev` if a component's split has ended.
+
+    All components share the tag header's values, so `prev` may end with any of their splits.
+    """
     has_ended_split = _list_split_components(old) - _list_split_components(new)
     previous = {inferenceservices.PREVIOUS_TAG} if has_ended_split else set()
     return (_list_canaries(old) - _list_canaries(new)) | previous
@@ -167,7 +170,10 @@ def _ends_canary(change: TrafficChange, before: RoutingState, after: RoutingStat
 
 
 def _list_canaries(obj: Raw | None) -> set[str]:
-    """Return the tags that come and go with releases. A promoted canary keeps its own."""
+    """Return the names of a service's variants, whose tags change with each release.
+
+    A promoted canary keeps its tag.
+    """
     service = inferenceservices.parse_lenient(obj) if obj else None
     return set(service.list_variant_names() if service else ())
 

@@ -60,7 +60,10 @@ def _list_for_proxy(scope: ServiceScope, proxy: Proxy, ingress: Raw) -> Iterator
 
 
 def _find_kourier(ingress: Raw, reader: Reader) -> Gateway:
-    """Kourier reports its Service in each KIngress. Knative's operator puts it beside Knative."""
+    """Return Kourier's Service, as a KIngress reports it or else in Knative's namespace.
+
+    The latter is where Knative's operator installs it.
+    """
     reported = (_from_host("kourier", host) for host in ingresses.list_local_gateway_hosts(ingress))
     default = Gateway("kourier", reader.settings.knative_namespace, _KOURIER_SERVICE)
     return next((item for item in reported if item.name == _KOURIER_SERVICE), default)
@@ -99,7 +102,10 @@ def _list_standard(scope: ServiceScope) -> Iterator[Gateway]:
 
 
 def _list_for_gateway_api(name: str, reader: Reader) -> Iterator[Gateway]:
-    """Istio labels the Service that it creates. Otherwise the Gateway's addresses name one."""
+    """Yield the Services in front of a Gateway API Gateway's pods.
+
+    Istio labels the Service that it creates. Otherwise the Gateway's addresses name one.
+    """
     namespace, _, name = name.partition("/")
     ref = Ref(*GATEWAY, namespace, name)
     obj = reader.get_manifest(ref) or {}
@@ -117,7 +123,10 @@ def _list_for_gateway_api(name: str, reader: Reader) -> Iterator[Gateway]:
 def _list_for_istio_gateway(
     name: str, local: Gateway, reader: Reader, *, is_only: bool
 ) -> list[Gateway]:
-    """An Istio Gateway selects pods in any namespace, but only the installation's are trusted."""
+    """Return the Services in front of an Istio Gateway's pods.
+
+    The Gateway selects pods in any namespace, but only the installation's namespaces are trusted.
+    """
     namespace, _, short_name = name.rpartition("/")
     external = _load_istio_config(reader).external
     configured = [_from_host("istio", item.host) for item in external]

@@ -56,7 +56,7 @@ class LocalGateway(Value, frozen=True):
 
     @property
     def service(self) -> Ref:
-        """Its Service."""
+        """The gateway's Service."""
         return parse_service(self.host, "")
 
 
@@ -118,7 +118,10 @@ def _list_others(provider: str, reader: Reader) -> Iterator[LocalGateway]:
 
 
 def _check_built_in(gateway: LocalGateway, reader: Reader) -> Obstacle | None:
-    """KServe's default is Istio's gateway. It only passes in input that has no configuration."""
+    """Return what keeps the built-in gateway from serving in-cluster calls, or None.
+
+    KServe's default is Istio's gateway, which is accepted only if the input has no configuration.
+    """
     settings, stock = reader.settings, str(_DEFAULTS["localGatewayService"])
     if gateway.host in (stock, dns.move_to_cluster_domain(stock, settings.cluster_domain)):
         if not _has_configuration(reader):
@@ -134,7 +137,10 @@ def _check_built_in(gateway: LocalGateway, reader: Reader) -> Obstacle | None:
 
 
 def _resolve(gateway: LocalGateway, namespace: str, reader: Reader) -> LocalGateway | Obstacle:
-    """Look for the Gateway object. Beside HTTPRoutes, Knative's Istio Gateway serves as well."""
+    """Find and check a local gateway's object.
+
+    Return the gateway, or the obstacle. Beside HTTPRoutes, Knative's Istio Gateway serves as well.
+    """
     if not gateway.name:
         return Obstacle("no cluster-local gateway is configured", _CONFIGURE)
     home, _, name = gateway.name.rpartition("/")
@@ -165,7 +171,7 @@ def _has_configuration(reader: Reader) -> bool:
 
 
 def _may_run_knatives(ref: Ref, reader: Reader) -> bool:
-    """Return whether files with KServe's configuration leave it open if that gateway exists."""
+    """Return whether Knative's gateway may exist, although files with KServe's settings lack it."""
     is_usual = bool(reader.settings.beside_kserve) and _ISTIO in reader.providers
     return is_usual and _has_configuration(reader) and not presence.is_missing(ref, reader)
 
@@ -242,7 +248,10 @@ def _check_own_service(gateway: LocalGateway, ref: Ref, reader: Reader) -> Obsta
 
 
 def _check_service(gateway: LocalGateway, reader: Reader) -> Obstacle | None:
-    """Callers must not be sent to a name that resolves to anything but a private gateway."""
+    """Return the obstacle if a gateway's Service is missing, lacks its port or is public.
+
+    Callers must not be sent to a name that resolves to anything but a private gateway.
+    """
     if not gateway.host:
         return Obstacle("ingress.localGatewayService is not set", _CONFIGURE)
     service = reader.get(gateway.service)
@@ -285,7 +294,10 @@ def _share_pods(first: Raw, second: Raw) -> bool:
 def _check_listeners(
     gateway: LocalGateway, obj: Raw, namespace: str, reader: Reader
 ) -> Obstacle | None:
-    """A Gateway must take any host of the namespace over plain HTTP, at its Service's port."""
+    """Return the obstacle if a Gateway has no listener for the namespace's in-cluster hosts.
+
+    It must accept any such host over plain HTTP, at its Service's port.
+    """
     ref, spec = ref_of(obj), get_mapping(obj, "spec")
     service = reader.get(gateway.service)
     ports = (PORT, get_target_port(service)) if service else None

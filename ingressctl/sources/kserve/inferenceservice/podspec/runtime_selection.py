@@ -415,7 +415,10 @@ def _build_unsupported_error(name: str, description: str) -> ModelError:
 
 
 def _find_size_error(service: Ref, reader: Reader) -> ModelError | None:
-    """An oversized runtime is read only in part, so it may be the one that should have matched."""
+    """Return an error that names an oversized runtime, if there is one.
+
+    Such a runtime is read only in part, so it may be the one that should have matched.
+    """
     for scope in _list_by_scope(service.namespace, reader, assumed=False):
         for runtime in scope:
             if runtime.violation:

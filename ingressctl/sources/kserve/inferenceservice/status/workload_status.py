@@ -97,7 +97,10 @@ def _get_stored_readiness(scope: ServiceScope, component: str) -> ConditionState
 
 
 def _copy_observed_generation(scope: ServiceScope, obj: Raw) -> None:
-    """Follow KServe where the service has no generation of its own, or KServe has its status."""
+    """Copy the workload's observedGeneration, as KServe does.
+
+    This applies only if the service has no generation of its own, or KServe writes its status.
+    """
     generation = (obj.get("status") or {}).get("observedGeneration")
     has_own = scope.service.raw["metadata"].get("generation")
     if generation and (not has_own or scope.reader.settings.controller.shares_status):

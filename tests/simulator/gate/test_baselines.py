@@ -75,7 +75,8 @@ def test_a_dump_without_the_controller_shows_the_hosts_that_knative_loses(adds_m
     after = replace(before, main=replace(before.main, domain="example.net"))
     objects = after.build()
     if adds_model:
-        objects |= replace(other, names=NAMES._replace(name="added")).build()
+        added = replace(other, names=NAMES._replace(name="added"))
+        objects[added.names.service] = added.build()[added.names.service]
     stored = measurement.write(tmp_path / "dump.json", dump(before, 1))
     done = measurement.run_gate(measurement.write(tmp_path / "new.json", objects.values()), stored)
     assert "http://m-team-a.example.com and 1 more will stop answering" in done.out

@@ -34,6 +34,8 @@ RATIOS = {
     "warm_rps_ratio": "warm_rps",
     "limited_cpu_ratio": "limited_cpu_ms",
     "limited_rps_ratio": "limited_rps",
+    "queued_cpu_ratio": "queued_cpu_ms",
+    "queued_rps_ratio": "queued_rps",
     "bare_rps_ratio": "bare_rps",
     "memory_ratio": "memory_mib",
     "fill_ratio": "fill_seconds",
@@ -78,8 +80,10 @@ def run(options: argparse.Namespace) -> Figures:
             figures[ratio] = figures[f"ingressctl_{name}"] / figures[f"knative_{name}"]
     if "bare_rps_ratio" in figures:
         # The stacks run minutes apart. The same bare Envoys show how the machine's speed changed.
-        for ratio in ("warm_rps_ratio", "limited_rps_ratio"):
-            figures[ratio] /= figures["bare_rps_ratio"]
+        slowdown = figures["ingressctl_bare_cpu_ms"] / figures["knative_bare_cpu_ms"]
+        for load in ("warm", "limited", "queued"):
+            figures[f"{load}_rps_ratio"] /= figures["bare_rps_ratio"]
+            figures[f"{load}_cpu_ratio"] /= slowdown
     if "knative_warm_cpu_ms" in figures:
         figures["bare_cpu_ratio"] = figures["knative_bare_cpu_ms"] / figures["knative_warm_cpu_ms"]
     return figures

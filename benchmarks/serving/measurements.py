@@ -98,10 +98,10 @@ class Measurements:
     async def load_activator(self, address: str) -> Figures:
         """Saturate one pod through the gateway at `address` and the activator.
 
-        The limit is never reached, but makes the activator count each request against it. Two
+        The limit of `limited` is never reached, and most requests of `queued` wait for a slot. Two
         bare Envoys in front of the warm pod show what the machine can do at that time.
         """
-        limits = {"warm": 0, "limited": 2 * CONNECTIONS}
+        limits = {"warm": 0, "limited": 2 * CONNECTIONS, "queued": CONNECTIONS // 8}
         scaling = {"min-scale": "1", "max-scale": "1", "target-burst-capacity": "-1"}
         built = {name: services.build(name, scaling) for name in limits}
         for name, service in built.items():

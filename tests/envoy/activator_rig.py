@@ -139,7 +139,7 @@ async def run_pod(handler=None):
 
 
 @contextlib.asynccontextmanager
-async def run_envoy(directory, port, edit=lambda _: None):
+async def run_envoy(directory, port, edit=lambda _: None, workers=1):
     """Run an activator's Envoy. It listens once the activator has sent its routes."""
     bootstrap = build_bootstrap(BootstrapOptions(directory, LOOPBACK, (port,), max_heap_mib=2048))
     edit(bootstrap)
@@ -147,7 +147,7 @@ async def run_envoy(directory, port, edit=lambda _: None):
     path.write_text(json.dumps(bootstrap))
     process = await asyncio.create_subprocess_exec(
         *(find_binary(), "--config-path", str(path), "--disable-hot-restart"),
-        *("--concurrency", "1", "--log-level", "error"),
+        *("--concurrency", str(workers), "--log-level", "error"),
     )
     try:
         yield process
@@ -236,7 +236,7 @@ class Activator:
 
 
 @contextlib.asynccontextmanager
-async def prepare(*objects):
+async def prepare(*objects, **envoy):
     """Start the API server and Envoy, but not the activator."""
     directory = create_socket_directory()
     try:
@@ -250,17 +250,17 @@ async def prepare(*objects):
             api.put(*objects)
             api.kubeconfig(directory / "kubeconfig")
             rig = Activator(api, session, directory)
-            async with run_envoy(directory, rig.port) as rig.envoy:
+            async with run_envoy(directory, rig.port, **envoy) as rig.envoy:
                 yield rig
     finally:
         shutil.rmtree(directory)
 
 
 @contextlib.asynccontextmanager
-async def run_activator(*objects, **queue):
+async def run_activator(*objects, envoy=None, **queue):
     """Run the activator in this process. Its pod IP is 10.0.0.2."""
     async with (
-        prepare(*objects) as rig,
+        prepare(*objects, **envoy or {}) as rig,
         RestClient(KubeOptions(str(rig.directory / "kubeconfig"))) as client,
     ):
         names = {1: "health", 2: "metrics", 3: "stats"}

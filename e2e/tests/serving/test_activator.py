@@ -167,6 +167,28 @@ async def test_warm_requests_skip_the_activator_and_still_scale_the_revision(bed
             pods.update(await asyncio.gather(*(fetch_warm("/slow?seconds=1") for _ in range(12))))
 
 
+async def test_a_limit_holds_on_both_paths_and_waiting_requests_scale_the_revision(bed, session):
+    service = build_service(
+        "limited", "one", annotations={"autoscaling.knative.dev/max-scale": "2"}
+    )
+    service["spec"]["template"]["spec"]["containerConcurrency"] = 2
+    deploy(bed, service)
+    host, answers = get_public_host("limited"), []
+
+    async def fetch_warm(path):
+        status, echoed = await fetch(session, host, path)
+        assert status == 200, echoed
+        answers.append(echoed)
+        return echoed["headers"]["x-ingressctl-activator-request"] == f"{NAMESPACE}/limited-one"
+
+    async with asyncio.timeout(client.SECONDS):
+        while not all([await fetch_warm("/") for _ in range(10)]):
+            await asyncio.sleep(0.2)
+        while len({echoed["pod"] for echoed in answers}) < 2:
+            await asyncio.gather(*(fetch_warm("/slow?seconds=0.5") for _ in range(16)))
+    assert max(echoed["in_flight"] for echoed in answers) == 2
+
+
 async def test_draining_an_activator_loses_no_request(bed, gateway, session):
     deploy(bed, build_service("steady", "one"))
     deploy_at_zero(bed, "narrow", {"containerConcurrency": 1})

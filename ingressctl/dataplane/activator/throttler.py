@@ -3,8 +3,10 @@
 from __future__ import annotations
 
 import asyncio
+import math
+import time
 from collections import Counter, OrderedDict
-from collections.abc import Sequence
+from collections.abc import Callable, Mapping, Sequence
 
 from ingressctl.dataplane.activator.load_balancer import LoadBalancer, Policy
 from ingressctl.extensions.serving.activator import affinity
@@ -29,6 +31,9 @@ class Throttler:
     def __init__(self, max_requests: int, policy: Policy = Policy.LEAST_BUSY) -> None:
         self.endpoints: tuple[str, ...] = ()
         self.limit = 0
+        self.last_wait = -math.inf
+        self.on_wait: Callable[[], None] = lambda: None
+        """Called when a request joins the queue. `last_wait` is when that last happened."""
         self._max_requests = max_requests
         self._balancer = LoadBalancer(policy)
         self._queue: OrderedDict[asyncio.Future[str], str] = OrderedDict()
@@ -36,6 +41,8 @@ class Throttler:
         self._pinned: dict[str, OrderedDict[asyncio.Future[str], str]] = {}
         """Requests that left the head of the queue to wait for one endpoint, by that endpoint."""
         self._running: Counter[str] = Counter()
+        """The slots that are taken at each endpoint, including the lent ones."""
+        self._lent: Counter[str] = Counter()
         self._drained = asyncio.Event()
         self._ramp_limit = 0
         """The most requests that may run at all endpoints together, or 0 outside a ramp."""
@@ -48,7 +55,7 @@ class Throttler:
     @property
     def running(self) -> int:
         """The number of requests that occupy a slot."""
-        return self._running.total()
+        return self._running.total() - self._lent.total()
 
     @property
     def is_at_ramp_limit(self) -> bool:
@@ -65,6 +72,17 @@ class Throttler:
     def configure(self, endpoints: Sequence[str], limit: int) -> None:
         """Set the endpoints and the limit of each, or 0 for none. Running requests continue."""
         self.endpoints, self.limit = tuple(endpoints), limit
+        self._requeue_pinned()
+        self._dispatch()
+
+    def count_lendable(self, endpoint: str) -> int:
+        """Return how many of an endpoint's slots are free or already lent."""
+        return self.limit - self._running[endpoint] + self._lent[endpoint]
+
+    def lend(self, slots: Mapping[str, int]) -> None:
+        """Set how many slots of each endpoint are kept for requests that bypass the queue."""
+        lent = Counter(slots)
+        self._running, self._lent = self._running - self._lent + lent, lent
         self._requeue_pinned()
         self._dispatch()
 
@@ -115,6 +133,8 @@ class Throttler:
         waiter: asyncio.Future[str] = asyncio.get_running_loop().create_future()
         self._queue[waiter] = key
         self._queue.move_to_end(waiter, last=not is_retry)
+        self.last_wait = time.monotonic()
+        self.on_wait()
         try:
             return await waiter
         except asyncio.CancelledError:

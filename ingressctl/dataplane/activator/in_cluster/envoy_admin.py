@@ -2,9 +2,14 @@
 
 from __future__ import annotations
 
+import re
+from collections import Counter
 from pathlib import Path
+from urllib.parse import quote
 
 import aiohttp
+
+_OPEN_REQUESTS = re.compile(r"^[^:]+::(.+)::rq_(?:pending_)?active::(\d+)$", re.MULTILINE)
 
 
 class EnvoyAdmin:
@@ -21,6 +26,14 @@ class EnvoyAdmin:
                 return await response.text("latin-1")
         except (aiohttp.ClientError, TimeoutError):
             return None
+
+    async def count_open_requests(self, cluster: str) -> Counter[str]:
+        """Return a cluster's requests by endpoint, including those that are still connecting."""
+        text = await self.call("GET", f"/clusters?filter={quote(f'^{re.escape(cluster)}$')}")
+        counts: Counter[str] = Counter()
+        for endpoint, count in _OPEN_REQUESTS.findall(text or ""):
+            counts[endpoint] += int(count)
+        return counts
 
     async def close(self) -> None:
         """Close the connection."""

@@ -9,8 +9,8 @@ from typing import NamedTuple
 from ingressctl.dataplane.activator.ext_proc import Request
 from ingressctl.dataplane.activator.throttler import UnavailableError
 from ingressctl.extensions.serving.activator import header_protocol, sidecar
-from ingressctl.extensions.serving.activator.state import RevisionKey
-from ingressctl.extensions.serving.activator.warm_route import MAX_BODY_BYTES, SizeClass
+from ingressctl.extensions.serving.activator.state import RevisionKey, RevisionSpec
+from ingressctl.extensions.serving.activator.warm_route import MAX_BODY_BYTES, SizeClass, WarmRoute
 
 DEFAULT_MIB = 640
 
@@ -26,6 +26,9 @@ _WARM_BYTES = {size: _REQUEST_BYTES + body for size, body in MAX_BODY_BYTES.item
 _ROUTE_BYTES = 128 << 10
 _ROUTE_SHARE = 5
 """Envoy's memory for a warm revision. All of them may take a fifth of the total."""
+
+_SLOT_CHECK_BYTES = 192 << 10
+"""Under a concurrency limit, a warm revision also has a Lua state in each of Envoy's threads."""
 
 
 class Reservation(NamedTuple):
@@ -72,18 +75,16 @@ class MemoryBudget:
         """Return a request's memory."""
         self._add(key, -reservation.size)
 
-    def reserve_route(self) -> bool:
-        """Set memory aside for one more warm revision, and return whether that was possible."""
-        if self._total and (self._routes + 1) * _ROUTE_BYTES > self._total // _ROUTE_SHARE:
-            return False
-        self._routes += 1
-        self._used += _ROUTE_BYTES
-        return True
+    def has_room_for_route(self, spec: RevisionSpec) -> bool:
+        """Return whether one more revision may become warm."""
+        needed = self._routes + _estimate_route(spec)
+        return not self._total or needed <= self._total // _ROUTE_SHARE
 
-    def release_route(self) -> None:
-        """Return the memory of a revision that is no longer warm."""
-        self._routes -= 1
-        self._used -= _ROUTE_BYTES
+    def replace_route(self, old: WarmRoute | None, new: WarmRoute | None) -> None:
+        """Set memory aside for a revision that becomes warm, or return it."""
+        size = (_estimate_route(new.spec) if new else 0) - (_estimate_route(old.spec) if old else 0)
+        self._routes += size
+        self._used += size
 
     def list_warm_limits(self) -> dict[SizeClass, int]:
         """Return how many warm requests fill the largest share. This bounds a sudden burst."""
@@ -112,6 +113,10 @@ class MemoryBudget:
         self._by_revision[key] += size
         if not self._by_revision[key]:
             del self._by_revision[key]
+
+
+def _estimate_route(spec: RevisionSpec) -> int:
+    return _ROUTE_BYTES + (_SLOT_CHECK_BYTES if spec.container_concurrency else 0)
 
 
 def _estimate(request: Request, length: int | None, *, will_wait: bool) -> Reservation:

@@ -62,7 +62,10 @@ class RequestHandler:
             await self._hold_read_ahead(request)
             return
         if sidecar.FALLBACK_METADATA in call.metadata:
-            await self._serve_fallback(request)
+            await self._serve_fallback(request, is_retry=True)
+            return
+        if sidecar.OVERFLOW_METADATA in call.metadata:
+            await self._serve_fallback(request, is_retry=False)
             return
         found = header_protocol.answer_probe(request.headers, self._explain_unready())
         route = (
@@ -81,17 +84,18 @@ class RequestHandler:
         finally:
             self._table.reporter.end_request(key)
 
-    async def _serve_fallback(self, request: Request) -> None:
-        """Serve a warm request that could not connect. Envoy still counts it as load.
+    async def _serve_fallback(self, request: Request, *, is_retry: bool) -> None:
+        """Serve a warm request that found no slot or could not connect. Envoy counts it as load.
 
-        Its pod is unknown, but is dropped as soon as a request from this queue also fails there.
+        A pod that failed is unknown, but is dropped once a request from this queue fails there too.
         """
         key = header_protocol.read_warm_revision(request.headers)
         if (pods := self._table.get(key)) is None:
             cause = DELETED if self._source.is_synced else _NOT_SYNCED
             request.respond(HTTPStatus.SERVICE_UNAVAILABLE, f"{key}: {cause}")
             return
-        self._metrics.retries.labels(*key).inc()
+        if is_retry:
+            self._metrics.retries.labels(*key).inc()
         pods.fallbacks += 1
         try:
             await self._serve(request, key, pods)

@@ -34,7 +34,7 @@ class RevisionPods:
         self.cold_since: float | None = None
         """When the first of the held requests arrived, if the revision had no pod then."""
         self._warm_load: WarmLoad | None = None
-        self._on_change = on_change
+        self._on_change = throttler.on_wait = on_change
         self._backends = Backends(state)
         self._probe = probe
         self._targets: set[str] = set()

@@ -27,7 +27,8 @@ class QueueSettings(Record):
 class RevisionTable:
     """Adds a revision when it is first needed, so that an unused one costs nothing.
 
-    `on_change` is called when a revision's state or usable pods may have changed.
+    `on_change` is called when a revision's state or usable pods may have changed, and when one of
+    its requests starts to wait.
     """
 
     def __init__(self, source: RevisionSource, probe: Probe, settings: QueueSettings) -> None:

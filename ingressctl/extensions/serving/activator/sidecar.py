@@ -15,6 +15,12 @@ RETRY_METADATA = "x-ingressctl-retry"
 FALLBACK_METADATA = "x-ingressctl-fallback"
 """The same for a warm request, which the activator has not seen before."""
 
+OVERFLOW_METADATA = "x-ingressctl-overflow"
+"""The same for a warm request that found all of Envoy's slots taken."""
+
+OVERFLOW_CLUSTER = "overflow"
+"""The cluster and internal listener that take such a request to the activator."""
+
 HELD_SCOPE, SCOPE_END = "held", ":"
 """The start of each request ID from the activator, which selects the routes for its decisions."""
 

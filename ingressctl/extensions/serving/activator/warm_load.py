@@ -13,6 +13,7 @@ from __future__ import annotations
 from collections import Counter, defaultdict
 from dataclasses import dataclass, field
 
+from ingressctl.extensions.serving.activator import sidecar
 from ingressctl.extensions.serving.activator.state import RevisionKey
 from ingressctl.extensions.serving.activator.stats_stream import PERIOD_SECONDS
 from ingressctl.extensions.serving.activator.warm_route import SizeClass, parse_route_name
@@ -22,7 +23,7 @@ STARTED, ENDED = "started", "ended"
 ROUTE_TAG, OUTCOME_TAG = "route", "outcome"
 """The counters are ``warm.started.route.NAME`` and ``warm.ended.outcome.OUTCOME.route.NAME``."""
 
-OUTCOME_FORMAT = "%UPSTREAM_REQUEST_ATTEMPT_COUNT%,%RESPONSE_CODE_DETAILS%"
+OUTCOME_FORMAT = "%UPSTREAM_REQUEST_ATTEMPT_COUNT%,%UPSTREAM_CLUSTER_RAW%,%RESPONSE_CODE_DETAILS%"
 
 _RESULTS = {
     "upstream_per_try_timeout": "timeout",
@@ -116,5 +117,8 @@ def _count_open(totals: dict[_Route, list[tuple[str, int]]], now: int) -> dict[_
 
 
 def _find_result(outcome: str) -> str:
-    attempts, _, details = outcome.partition(",")
-    return "" if attempts == _SECOND_ATTEMPT else _RESULTS.get(details, "forwarded")
+    """Return "" for a request that Envoy passed to the activator, which counts its result."""
+    attempts, cluster, details = outcome.split(",", 2)
+    if attempts == _SECOND_ATTEMPT or cluster == sidecar.OVERFLOW_CLUSTER:
+        return ""
+    return _RESULTS.get(details, "forwarded")

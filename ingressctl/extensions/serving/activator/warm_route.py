@@ -6,6 +6,7 @@ from enum import StrEnum
 from functools import lru_cache
 from typing import NamedTuple
 
+from ingressctl.extensions.serving.activator import header_protocol
 from ingressctl.extensions.serving.activator.state import RevisionKey, RevisionSpec
 
 
@@ -22,7 +23,7 @@ MAX_BODY_BYTES = {SizeClass.SMALL: 16 << 10, SizeClass.LARGE: 256 << 10}
 
 
 class WarmRoute(NamedTuple):
-    """A revision that has usable pods and no concurrency limit."""
+    """A revision that has usable pods."""
 
     key: RevisionKey
     spec: RevisionSpec
@@ -36,6 +37,9 @@ class WarmRoute(NamedTuple):
     passthrough_host: str = ""
     """The Host with which a service mesh delivers a request to the addressed pod."""
 
+    slots: int | None = None
+    """How many requests Envoy may have at each endpoint, if there is a concurrency limit."""
+
 
 class WarmOptions(NamedTuple):
     """The settings of all warm routes."""
@@ -44,6 +48,12 @@ class WarmOptions(NamedTuple):
     """The open requests of one revision. A missing class has no limit."""
 
     prefers_least_busy: bool = True
+
+
+def can_be_warm(headers: header_protocol.Headers) -> bool:
+    """Return whether a request is of a kind that a warm route takes."""
+    length = header_protocol.read_content_length(headers) or 0
+    return length <= MAX_BODY_BYTES[SizeClass.LARGE] and header_protocol.UPGRADE not in headers
 
 
 def format_route_name(key: RevisionKey, size: SizeClass) -> str:

@@ -48,6 +48,13 @@ CONNECT_SECONDS = 2
 READ_AHEAD_FILTER = "ingressctl.read-ahead"
 
 _RETRY, _XDS = "retry", "xds"
+_WARM_HOPS = {
+    FALLBACK: sidecar.FALLBACK_METADATA,
+    sidecar.OVERFLOW_CLUSTER: sidecar.OVERFLOW_METADATA,
+}
+_RUNTIME = {"envoy.reloadable_features.least_request_lb_count_pending_requests": True}
+"""By default, a pod would look idle while requests connect to it, and get more than its slots."""
+
 _IDLE_SECONDS = 60
 _XDS_WINDOW_BYTES = 1 << 28
 _KEPT_STATS = (f"{warm_load.PREFIX}.", "overload.", "server.")
@@ -73,7 +80,7 @@ def build_bootstrap(options: BootstrapOptions) -> Json:
     """Return the bootstrap configuration."""
     processor = shared.build_processor_cluster(str(options.directory / sidecar.PROCESSOR_SOCKET))
     xds = _build_xds_cluster(options.directory / sidecar.XDS_SOCKET)
-    hops = (_RETRY, FALLBACK)
+    hops = (_RETRY, *_WARM_HOPS)
     upstreams = [processor, xds, *_build_pod_clusters(), *map(_build_hop_cluster, hops)]
     inbound = [_build_port_listener(options.address, port) for port in options.listen_ports]
     internal = {"@type": f"{_TYPES}bootstrap.internal_listener.v3.InternalListener"}
@@ -83,6 +90,12 @@ def build_bootstrap(options: BootstrapOptions) -> Json:
     return {
         "node": {"id": "activator", "cluster": "activator"},
         "dynamic_resources": _build_dynamic_resources(),
+        # Envoy joins the values of an inline header, so a client's cannot hide a gateway's.
+        "inline_headers": [
+            {"inline_header_name": name, "inline_header_type": "REQUEST_HEADER"}
+            for name in header_protocol.REVISION_HEADERS
+        ],
+        "layered_runtime": {"layers": [{"name": "static", "static_layer": _RUNTIME}]},
         "stats_config": {
             "use_all_default_tags": False,
             "stats_matcher": {"inclusion_list": {"patterns": kept}},
@@ -174,13 +187,13 @@ def _build_port_listener(address: str, port: int) -> listener_pb2.Listener:
 
 
 def _build_hop(name: str) -> listener_pb2.Listener:
-    """Return the internal listener for the second attempt of a held request, or of a warm one."""
-    if name == FALLBACK:
-        processors = _build_holding_processors(sidecar.FALLBACK_METADATA)
+    """Return the internal listener for the second attempt of a held request, or for a warm one."""
+    if name in _WARM_HOPS:
+        processors = _build_holding_processors(_WARM_HOPS[name])
     else:
         processors = {shared.PROCESSOR_FILTER: _build_later_processor(sidecar.RETRY_METADATA)}
     http = _build_manager(processors)
-    http.route_config.CopyFrom(build_route_config(reads_ahead=name == FALLBACK))
+    http.route_config.CopyFrom(build_route_config(reads_ahead=name in _WARM_HOPS))
     listener = listeners.build_listener(name, listeners.wrap_in_chain(http))
     listener.internal_listener.SetInParent()
     return listener

@@ -1,9 +1,8 @@
 """Configure the listener of the activator's Envoy for warm requests.
 
-A revision is *warm* while it has recent requests, a usable pod and no `containerConcurrency`.
-Nothing needs to be queued then, so Envoy forwards its requests without the activator's Python
-process. Envoy itself must therefore find the revision's routes, count the load for the autoscaler,
-and explain a timeout or an overload.
+A revision is *warm* while it has recent requests and a usable pod, and no request has to wait.
+Envoy then forwards its requests without the activator's Python process. Envoy itself must therefore
+find the revision's routes, count the load for the autoscaler, and explain a timeout or an overload.
 """
 
 from __future__ import annotations
@@ -54,10 +53,8 @@ def describe_route(route: Route, key: RevisionKey, limit: float) -> None:
 
 
 def _set_request_id(http: manager.HttpConnectionManager) -> None:
-    """Unlike %REQ%, CEL joins repeated headers, so that a client's value cannot come first."""
-    value = "/".join(
-        f"%CEL(request.headers['{name}'])%" for name in header_protocol.REVISION_HEADERS
-    )
+    """Name the revision. The bootstrap makes Envoy join these headers if they are repeated."""
+    value = "/".join(f"%REQ({name})%" for name in header_protocol.REVISION_HEADERS)
     listeners.set_early_header(http, "request-id", header_protocol.REQUEST_ID, value)
 
 

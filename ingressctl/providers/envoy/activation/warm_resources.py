@@ -15,11 +15,12 @@ from envoy.config.endpoint.v3.endpoint_pb2 import ClusterLoadAssignment
 from envoy.config.route.v3.route_components_pb2 import FilterConfig, HeaderMatcher, Route
 from envoy.config.route.v3.route_pb2 import RouteConfiguration
 from envoy.extensions.load_balancing_policies.least_request.v3.least_request_pb2 import LeastRequest
+from envoy.extensions.router.cluster_specifiers.lua.v3.lua_pb2 import LuaConfig
 from google.protobuf.message import Message
 from google.protobuf.wrappers_pb2 import BytesValue, StringValue
 
 from ingressctl.extensions.serving.activator import affinity, header_protocol, sidecar, warm_route
-from ingressctl.extensions.serving.activator.state import RevisionKey
+from ingressctl.extensions.serving.activator.state import RevisionKey, RevisionSpec
 from ingressctl.extensions.serving.activator.warm_route import SizeClass, WarmOptions, WarmRoute
 from ingressctl.providers.envoy.activation import activator as shared
 from ingressctl.providers.envoy.activation import activator_bootstrap as bootstrap
@@ -31,6 +32,17 @@ from ingressctl.providers.envoy.upstream import backpressure, clusters, load_bal
 
 _MAX_SECONDS = 1 << 30
 """Envoy rejects much longer durations, and with them the other routes of the same update."""
+
+_SLOT_CHECK = "slots"
+_SLOT_SCRIPT = """
+function envoy_on_route(handle)
+  local pods = handle:getCluster("{pods}")
+  local has_slot = pods and pods:numPendingRequests() + pods:numRequests() < {slots}
+  return has_slot and "{attempts}" or "{overflow}"
+end
+"""
+"""Selects a request's cluster. All workers share these counts. A circuit breaker would check the
+same ones, but Envoy answers 503 when it trips, and never retries that."""
 
 
 class ResourceId(NamedTuple):
@@ -57,12 +69,15 @@ def build_default_resources() -> Resources:
 
 
 def build_resources(route: WarmRoute, options: WarmOptions) -> Resources:
-    """Return the clusters, endpoints and routes of a revision."""
+    """Return the clusters, endpoints and routes of a revision.
+
+    A revision without slots keeps only its clusters, which count the requests that are still open.
+    """
     upstreams: Resources = {}
     routes: list[Route] = []
-    for is_hashed in (True, False) if route.has_affinity else (False,):
-        protocol = bootstrap.H2C if route.spec.is_h2c else bootstrap.HTTP1
-        name = f"{route.key}/{protocol}/{'hashed' if is_hashed else 'balanced'}"
+    protocol = _select_protocol(route.spec)
+    for is_hashed in (True, False) if route.has_affinity and route.slots is None else (False,):
+        name = name_cluster(route.key, route.spec, is_hashed=is_hashed)
         attempts = _build_attempts(name)
         for type_url, resource_name, message in (
             (CLUSTER, name, _build_cluster(name, protocol, options, is_hashed=is_hashed)),
@@ -71,8 +86,39 @@ def build_resources(route: WarmRoute, options: WarmOptions) -> Resources:
         ):
             upstreams[ResourceId(type_url, resource_name)] = Resource(_serialize(message))
         routes += _build_routes(route, attempts.name, is_hashed=is_hashed)
+    if route.slots == 0:
+        return upstreams
     config = _build_route_config(route, routes)
-    return upstreams | _build_scope("/".join(route.key), config, frozenset(upstreams))
+    if route.slots:
+        _check_slots(config, name, route.slots * len(route.endpoints))
+    return upstreams | _build_scope(identify_scope(route.key).name, config, frozenset(upstreams))
+
+
+def identify_scope(key: RevisionKey) -> ResourceId:
+    """Return the resource without which a revision has no warm requests."""
+    return ResourceId(SCOPE, "/".join(key))
+
+
+def name_cluster(key: RevisionKey, spec: RevisionSpec, *, is_hashed: bool = False) -> str:
+    """Return the name of the cluster that has a revision's pods."""
+    return f"{key}/{_select_protocol(spec)}/{'hashed' if is_hashed else 'balanced'}"
+
+
+def _select_protocol(spec: RevisionSpec) -> str:
+    return bootstrap.H2C if spec.is_h2c else bootstrap.HTTP1
+
+
+def _check_slots(config: RouteConfiguration, cluster: str, slots: int) -> None:
+    """Make the routes pass a request to the activator if the cluster has that many already."""
+    routes, overflow = config.virtual_hosts[0].routes, sidecar.OVERFLOW_CLUSTER
+    script = _SLOT_SCRIPT.format(
+        pods=cluster, slots=slots, attempts=routes[0].route.cluster, overflow=overflow
+    )
+    lua = LuaConfig(source_code={"inline_string": script}, default_cluster=overflow)
+    plugin = config.cluster_specifier_plugins.add(extension={"name": _SLOT_CHECK})
+    plugin.extension.typed_config.Pack(lua, deterministic=True)
+    for route in routes:
+        route.route.cluster_specifier_plugin = _SLOT_CHECK
 
 
 def _serialize(message: Message) -> bytes:
@@ -164,7 +210,8 @@ def _build_routes(warm: WarmRoute, cluster: str, *, is_hashed: bool) -> Iterator
     if not timeouts.is_long:
         action.retry_policy.per_try_timeout.seconds = max(1, int(timeouts.from_arrival))
     # With max_stream_duration, Envoy would overwrite a gRPC client's deadline.
-    action.timeout.seconds = min(max(1, int(timeouts.once_started)), _MAX_SECONDS)
+    longest_wait = timeouts.from_arrival if warm.slots else 0
+    action.timeout.seconds = min(max(1, int(longest_wait + timeouts.once_started)), _MAX_SECONDS)
     if is_hashed:
         action.hash_policy.add(header={"header_name": affinity.HEADER})
     for size, matchers in _SIZE_MATCHERS:

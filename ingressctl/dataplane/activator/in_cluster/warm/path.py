@@ -28,7 +28,7 @@ class WarmPath:
         self._sampler = WarmSampler(admin, self._record_sample)
         self.xds = XdsServer(lambda: table.source.is_synced, self._sampler.reset)
         options = WarmOptions(table.budget.list_warm_limits(), table.settings.prefers_least_busy)
-        self.routes = WarmRoutes(table.source, self.xds, table.budget, options)
+        self.routes = WarmRoutes(table, self.xds, admin, options)
         table.on_change = self.routes.handle_change
         table.on_delete = self.routes.remove
 
@@ -46,6 +46,7 @@ class WarmPath:
     def stop(self) -> None:
         """Stop sampling and probing. Envoy keeps its routes."""
         self._sampler.stop()
+        self.routes.stop()
         self._record_sample({})
 
     def _record_sample(self, loads: Mapping[RevisionKey, WarmLoad]) -> None:

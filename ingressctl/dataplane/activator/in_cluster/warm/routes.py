@@ -5,15 +5,18 @@ from __future__ import annotations
 import ipaddress
 import re
 import time
+from collections.abc import Mapping
 from dataclasses import dataclass, field
-from functools import lru_cache
+from functools import lru_cache, partial
 
-from ingressctl.dataplane.activator.in_cluster.memory_budget import MemoryBudget
+from ingressctl.dataplane.activator.in_cluster.envoy_admin import EnvoyAdmin
 from ingressctl.dataplane.activator.in_cluster.revision_pods import RevisionPods
+from ingressctl.dataplane.activator.in_cluster.revision_table import RevisionTable
+from ingressctl.dataplane.activator.in_cluster.warm.slot_loan import SlotLoan
 from ingressctl.dataplane.activator.in_cluster.warm.xds_server import XdsServer
-from ingressctl.extensions.serving.activator import affinity, header_protocol
+from ingressctl.extensions.serving.activator import affinity, header_protocol, warm_route
 from ingressctl.extensions.serving.activator.header_protocol import Headers
-from ingressctl.extensions.serving.activator.state import RevisionKey, RevisionSource
+from ingressctl.extensions.serving.activator.state import RevisionKey, RevisionSpec
 from ingressctl.extensions.serving.activator.warm_route import WarmOptions, WarmRoute
 from ingressctl.providers.envoy.activation import warm_resources
 
@@ -26,9 +29,10 @@ _HOST = re.compile(r"[a-z0-9_.:\[\]-]{1,260}")
 
 @dataclass(slots=True)
 class _Candidate:
-    """A revision without a concurrency limit that had requests recently."""
+    """A revision that had requests recently. Only one with a concurrency limit uses its `loan`."""
 
     pods: RevisionPods
+    loan: SlotLoan
     last_used: float = 0
     hosts: dict[str, RevisionKey | None] = field(default_factory=dict)
     """Each Host that was accepted, with the revision that it would name if that existed."""
@@ -40,26 +44,29 @@ class _Candidate:
 class WarmRoutes:
     """Adds a route in the period after a revision's first request, which keeps that request fast.
 
-    Both paths can serve any request, and each counts its own, so a switch needs no handover.
+    Both paths can serve any request, and each counts its own. Under a concurrency limit, each also
+    has its own slots.
     """
 
     def __init__(
-        self, source: RevisionSource, xds: XdsServer, budget: MemoryBudget, options: WarmOptions
+        self, table: RevisionTable, xds: XdsServer, admin: EnvoyAdmin, options: WarmOptions
     ) -> None:
-        self._source, self._xds, self._budget, self._options = source, xds, budget, options
+        self._source, self._budget = table.source, table.budget
+        self._xds, self._admin, self._options = xds, admin, options
         self._candidates: dict[RevisionKey, _Candidate] = {}
         xds.publish(None, warm_resources.build_default_resources())
 
     def record_request(self, key: RevisionKey, pods: RevisionPods, headers: Headers) -> None:
         """Learn from a request that the activator accepted."""
-        if pods.state.spec.container_concurrency:
+        if not warm_route.can_be_warm(headers):
             return
         host = headers.get(header_protocol.HOST, "").lower()
         if not (header_protocol.read_revision_headers(headers) and _HOST.fullmatch(host)):
             return
         candidate = self._candidates.get(key)
         if candidate is None:
-            candidate = self._candidates[key] = _Candidate(pods)
+            loan = SlotLoan(pods.throttler, partial(self._count_open, key, pods.state.spec))
+            candidate = self._candidates[key] = _Candidate(pods, loan)
         candidate.last_used = time.monotonic()
         candidate.has_affinity |= bool(headers.get(affinity.HEADER))
         if host not in candidate.hosts:
@@ -81,25 +88,50 @@ class WarmRoutes:
         """Add, update and remove routes. Call this once per period."""
         oldest = time.monotonic() - IDLE_SECONDS
         for key, candidate in list(self._candidates.items()):
-            if candidate.last_used < oldest:
-                self.remove(key)
-            else:
+            if candidate.last_used >= oldest:
+                self._update(key, may_lend=True)
+            elif candidate.loan.endpoints:
+                candidate.loan.recall()
                 self._update(key)
+            else:
+                self.remove(key)
 
     def remove(self, key: RevisionKey) -> None:
         """Forget a revision."""
         if candidate := self._candidates.pop(key, None):
+            candidate.loan.close()
             self._publish(key, candidate, None)
 
-    def _update(self, key: RevisionKey) -> None:
+    def stop(self) -> None:
+        """Stop the recalls that are in progress."""
+        for candidate in self._candidates.values():
+            candidate.loan.close()
+
+    def _update(self, key: RevisionKey, *, may_lend: bool = False) -> None:
         candidate = self._candidates[key]
-        self._publish(key, candidate, self._build_route(key, candidate))
+        route = self._build_route(key, candidate)
+        if candidate.pods.state.spec.container_concurrency:
+            if not (route and candidate.loan.is_valid and self._can_keep_limit(route)):
+                candidate.loan.recall()
+            elif may_lend:
+                candidate.loan.extend()
+            route = _restrict_to_loan(route or candidate.route, candidate.loan)
+        self._publish(key, candidate, route)
+
+    def _can_keep_limit(self, route: WarmRoute) -> bool:
+        """Envoy keeps each pod within its slots only by always picking the least busy one."""
+        is_least_busy = self._options.prefers_least_busy or len(route.endpoints) == 1
+        return is_least_busy and not route.has_affinity
+
+    async def _count_open(self, key: RevisionKey, spec: RevisionSpec) -> Mapping[str, int] | None:
+        if not self._xds.is_removed(warm_resources.identify_scope(key)):
+            return None
+        return await self._admin.count_open_requests(warm_resources.name_cluster(key, spec))
 
     def _publish(self, key: RevisionKey, candidate: _Candidate, route: WarmRoute | None) -> None:
-        if route == candidate.route or not (candidate.route or self._budget.reserve_route()):
+        if route == candidate.route:
             return
-        if route is None:
-            self._budget.release_route()
+        self._budget.replace_route(candidate.route, route)
         candidate.route = route
         self._xds.publish(
             key, warm_resources.build_resources(route, self._options) if route else {}
@@ -113,12 +145,19 @@ class WarmRoutes:
             if named in (None, key) or not self._source.get(named)
         )
         is_possible = hosts and endpoints and all(map(_is_socket_address, endpoints))
-        if not is_possible or state.spec.container_concurrency or not self._budget.has_room(key):
+        fits = candidate.route or self._budget.has_room_for_route(state.spec)
+        if not (is_possible and fits and self._budget.has_room(key)):
             return None
         passthrough_host = state.service.host if state.mesh.is_passthrough else ""
         return WarmRoute(
             key, state.spec, endpoints, hosts, candidate.has_affinity, passthrough_host
         )
+
+
+def _restrict_to_loan(route: WarmRoute | None, loan: SlotLoan) -> WarmRoute | None:
+    if route is None or not loan.endpoints:
+        return None
+    return route._replace(endpoints=loan.endpoints, slots=loan.slots)
 
 
 @lru_cache(maxsize=16_384)

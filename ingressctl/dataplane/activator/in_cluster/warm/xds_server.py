@@ -35,6 +35,7 @@ class _Session:
         self._accepted: set[ResourceId] = set()
         self._outdated = set(resources)
         self._unanswered: dict[str, list[ResourceId]] = {}
+        self._unanswered_removals: dict[str, list[ResourceId]] = {}
         self._nonces = map(str, itertools.count())
         self._is_scheduled = False
 
@@ -42,6 +43,7 @@ class _Session:
         """Apply Envoy's subscriptions, and its answer to an update."""
         kind = request.type_url
         sent = self._unanswered.pop(request.response_nonce, ())
+        self._unanswered_removals.pop(request.response_nonce, None)
         if request.HasField("error_detail"):
             keys = {"type": kind, "error": request.error_detail.message}
             _log.error("Envoy rejected an update of the warm routes", extra={"keys": keys})
@@ -67,6 +69,10 @@ class _Session:
             self._accepted.discard(resource)
         self._schedule()
 
+    def is_removing(self, resource: ResourceId) -> bool:
+        """Return whether Envoy has yet to confirm that it dropped a removed resource."""
+        return any(resource in ids for ids in (self._outdated, *self._unanswered_removals.values()))
+
     def _schedule(self) -> None:
         if self._outdated and not self._is_scheduled:
             self._is_scheduled = True
@@ -85,6 +91,7 @@ class _Session:
             if resource is None:
                 if kind in _WILDCARD_TYPES:
                     response.removed_resources.append(resource_id.name)
+                    self._unanswered_removals.setdefault(nonce, []).append(resource_id)
             elif kind in _WILDCARD_TYPES or resource_id in self._subscribed:
                 if not resource.needs <= self._accepted:
                     continue
@@ -123,6 +130,11 @@ class XdsServer:
             if self._resources.get(resource_id) != resource:
                 self._resources[resource_id] = resource
                 self._invalidate(resource_id)
+
+    def is_removed(self, resource: ResourceId) -> bool:
+        """Return whether Envoy has confirmed that it dropped a resource."""
+        is_removing = any(session.is_removing(resource) for session in self._sessions)
+        return bool(self._sessions) and not is_removing and resource not in self._resources
 
     async def handle(self, call: Call) -> None:
         """Serve a stream until it ends."""

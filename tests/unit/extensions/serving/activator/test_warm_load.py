@@ -14,7 +14,7 @@ EPOCH = 1_800_000_000_000
 
 
 def render(starts, ends, offset=0):
-    totals = {"started": sum(starts), "ended.outcome.1,via_upstream": sum(ends)}
+    totals = {"started": sum(starts), "ended.outcome.1,pods,via_upstream": sum(ends)}
     return "".join(
         f"warm.{name}.route.team/model/small: {(total + offset) % 2**64}\n"
         for name, total in totals.items()

@@ -51,14 +51,24 @@ def select_requirements(platform):
     return selected
 
 
-def download_wheels(platform):
-    """Return the names of the wheels that pip selects, or nothing if it fails."""
+def download(platform, flag):
+    """Return the names of the files that pip selects, or nothing if it fails."""
     with tempfile.TemporaryDirectory() as directory:
-        command = [sys.executable, "-m", "pip", "download", "-q", "--only-binary=:all:"]
+        command = [sys.executable, "-m", "pip", "download", "-q", flag]
         command += [f"--platform={tag}" for tag in PLATFORMS[platform][1]]
         command += [f"{name}{versions}" for name, versions in select_requirements(platform).items()]
         failed = subprocess.run([*command, "-d", directory], check=False).returncode
         return [] if failed else sorted(path.name for path in Path(directory).iterdir())
+
+
+def download_wheels(platform):
+    """Return the wheels of an install, or nothing if pip would compile a package.
+
+    A user's pip prefers a newer source archive to an older wheel, which `--only-binary` hides.
+    """
+    newest = download(platform, "--no-deps")
+    has_only_wheels = newest and all(name.endswith(".whl") for name in newest)
+    return download(platform, "--only-binary=:all:") if has_only_wheels else []
 
 
 def main():

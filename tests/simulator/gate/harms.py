@@ -215,8 +215,11 @@ def _undoes_domain(call, before, after):
     return old != new and new in after.earlier_domains and call.host.endswith(f".{old}")
 
 
+DOMAIN_REVERT = "the revert of a domain, which the guard holds"
+"""The gate may also fail it, since files need not show that ingressctl replaces Serving."""
+
 EXCEPTIONS = {
-    "the revert of a domain, which the guard holds": _undoes_domain,
+    DOMAIN_REVERT: _undoes_domain,
     "the tag of a finished canary": _is_ended_tag,
     "a tag that selected no version": _is_idle_tag,
     "new API keys": _asks_for_keys,

@@ -56,7 +56,8 @@ class Trial(NamedTuple):
 
     @property
     def is_false_alarm(self):
-        return self.is_failed and not self.is_harmful
+        may_fail = any(harm.exception in ("", harms.DOMAIN_REVERT) for harm in self.observed)
+        return self.is_failed and not may_fail
 
     def __str__(self):
         lines = (

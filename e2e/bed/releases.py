@@ -13,7 +13,8 @@ from e2e.bed.prerequisites import UnavailableError
 
 ROOT = Path(__file__).resolve().parents[2]
 FIRST, PREVIOUS = "5e5c837", "1b727284"
-LATEST, LATEST_VERSION = "8b48abf0", "0.12.0"
+LATEST, LATEST_VERSION = "8552198d3", "0.13.0"
+LAST_WITHOUT_ALIASES = "8b48abf0"
 LAST_WITH_CHART_CERTIFICATE = WITH_KEYS = "5ccb62f7"
 LAST_WITHOUT_SIZES = "ab801b4d"
 

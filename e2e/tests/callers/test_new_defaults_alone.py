@@ -9,7 +9,7 @@ from e2e.bed import releases
 from e2e.history import defaults_upgrade, kserve_cluster
 
 PARTS = (beds.CONTROLLERS,)
-RELEASE = releases.LATEST
+RELEASE = releases.LAST_WITHOUT_ALIASES
 
 
 async def test_the_callers_move_and_the_graph_stays_public(bed, pods, released):

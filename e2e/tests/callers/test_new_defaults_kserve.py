@@ -9,7 +9,7 @@ from e2e.history import defaults_upgrade, kserve_cluster
 from e2e.terminal import Terminal
 
 PARTS = (beds.CONTROLLERS,)
-RELEASE = releases.LATEST
+RELEASE = releases.LAST_WITHOUT_ALIASES
 
 
 @pytest.fixture(scope="module")

@@ -16,6 +16,7 @@ import pytest
 from ingressctl.api.kserve.inferenceservices import KIND
 from ingressctl.api.refs import Raw, annotations_of
 from ingressctl.cluster.controller import status_delay
+from ingressctl.cluster.controller.mass_change_guard import GuardOptions
 from ingressctl.cluster.controller.reconcile_loop import ControllerOptions
 from ingressctl.core.results.outcome import Outcome
 from ingressctl.core.snapshot import Reader
@@ -194,7 +195,8 @@ async def test_a_switch_of_providers_comes_to_its_end_in_both_directions(
     server: ApiServer, kubeconfig: Path
 ) -> None:
     """The old provider's routes are deleted after the settle time of the new ones."""
-    given = build_config("gateway_api", "ingress", options=ControllerOptions(settle=0.2))
+    options = ControllerOptions(settle=0.2, guard=GuardOptions(enabled=False))  # it would hold both
+    given = build_config("gateway_api", "ingress", options=options)
 
     def routes() -> set[str]:
         return {obj["kind"] for obj in server.objects.everything()} & {"HTTPRoute", "Ingress"}
@@ -225,7 +227,8 @@ async def test_knative_mode_without_knative_is_rejected_once(
                 "reported", lambda: (server.get("InferenceService", "iris") or {}).get("status")
             )
             await wait_until_stable(lambda: len(server.written))
-        assert {asked.plural for asked in server.written} == {"inferenceservices"}
+        written = {(asked.plural, asked.name) for asked in server.written}
+        assert written == {("inferenceservices", "iris"), ("configmaps", rbac.BASELINE)}
         reasons = [event["reason"] for event in server.list_events()]
         assert reasons == ["ServerlessModeRejected", "ReconcileFailed"]
         before = len(server.written)

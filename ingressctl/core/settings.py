@@ -103,11 +103,6 @@ class Settings(Record, dict=True):
         return self.write == {"rollouts"}
 
     @property
-    def has_kserve(self) -> bool:
-        """Whether KServe's controller runs. Kept for plugins; ask `controller` instead."""
-        return self.setup != "ingressctl"
-
-    @property
     def manages_workloads(self) -> bool:
         """Whether the reconcilers write the workloads, and no second controller does."""
         return "workloads" in self.write and not self.controller.follows_workloads

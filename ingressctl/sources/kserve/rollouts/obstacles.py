@@ -36,7 +36,7 @@ def check_controller(scope: ServiceScope) -> Finding | None:
         remedy = f"upgrade to {names['since']}, or replace its controller with ingressctl"
     elif scope.mode == "Knative" and can_split_revisions:
         return None
-    elif scope.mode == "Knative" and settings.has_kserve:
+    elif scope.mode == "Knative" and settings.controller.workloads.varies_by_release:
         reason = "KServe splits the traffic in Knative mode, and no controller steers it"
         remedy = "install ingressctl with rollouts in the chart's write list (values/rollouts.yaml)"
     else:

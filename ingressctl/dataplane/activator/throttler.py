@@ -172,7 +172,10 @@ class Throttler:
         return key.startswith(affinity.PINNED) and len(self.endpoints) > 1
 
     def _dispatch(self) -> None:
-        """A request that waits for one endpoint must not hold up those that can use another."""
+        """Assign waiting requests to endpoints, and queue pinned ones separately.
+
+        A request that waits for one endpoint must not hold up those that can use another.
+        """
         while self._is_pinned(key := self._dispatch_from(self._queue)):
             waiter, _ = self._queue.popitem(last=False)
             endpoint = self._balancer.find_pinned(key, self.endpoints)

@@ -120,10 +120,11 @@ def _estimate_route(spec: RevisionSpec) -> int:
 
 
 def _estimate(request: Request, length: int | None, *, will_wait: bool) -> Reservation:
-    """A waiting request's body is read ahead, because a client's disconnect queues behind it.
+    """Estimate the memory that Envoy needs for a request.
 
-    That is unnecessary for gRPC, whose cancellation overtakes the body, and for a body too large
-    for the socket buffers, which a client that left cannot have completed.
+    A waiting request's body is read ahead, because a client's disconnect queues behind it. That is
+    unnecessary for gRPC, whose cancellation overtakes the body, and for a body too large for the
+    socket buffers, which a client that left cannot have completed.
     """
     if not request.has_body:
         return Reservation(_REQUEST_BYTES)

@@ -108,7 +108,11 @@ class RequestHandler:
         return "" if self._source.is_synced else _NOT_SYNCED
 
     def _find_revision(self, headers: Headers) -> tuple[RevisionKey, RevisionPods] | Reply:
-        """A gateway that routes to a revision's Service may pass on a client's revision headers."""
+        """Return the revision that a request names, or the error response.
+
+        The Host and the revision headers must agree, because a gateway that routes to a revision's
+        Service may pass on a client's own headers.
+        """
         by_host = header_protocol.read_revision_host(headers)
         key = header_protocol.read_revision_headers(headers) or by_host
         if by_host and by_host != key and self._source.get(by_host):
@@ -189,7 +193,10 @@ class RequestHandler:
 
 
 def _build_target(headers: Headers, request_id: str, endpoint: str, state: RevisionState) -> Target:
-    """An upgrade always uses HTTP/1, because the queue-proxy has no WebSocket over HTTP/2."""
+    """Choose the protocol and headers with which a request is forwarded to an endpoint.
+
+    An upgrade always uses HTTP/1, because the queue-proxy has no WebSocket over HTTP/2.
+    """
     changes = header_protocol.build_forwarded_headers(headers, endpoint, state)
     is_h2c = state.spec.is_h2c and header_protocol.UPGRADE not in headers
     return Target(endpoint, is_h2c, changes, request_id)

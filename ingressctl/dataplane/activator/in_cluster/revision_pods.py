@@ -102,7 +102,10 @@ class RevisionPods:
         self._on_change()
 
     def _is_in_mesh(self, endpoints: Sequence[str]) -> bool:
-        """Without passthrough, a mesh shows in that only the revision's Service can be reached."""
+        """Return whether the revision's pods are in a mesh.
+
+        Without passthrough, the evidence is that only the revision's Service can be reached.
+        """
         return self.state.mesh.is_passthrough or self.state.service.address in endpoints
 
     def _has_requests(self) -> bool:

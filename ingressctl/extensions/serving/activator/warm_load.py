@@ -105,7 +105,10 @@ class WarmMeter:
 
 
 def _count_open(totals: dict[_Route, list[tuple[str, int]]], now: int) -> dict[_Route, int]:
-    """Each open request adds almost `now` to the balance, and a finished one almost nothing."""
+    """Derive the number of open requests of each route from Envoy's counters.
+
+    Each open request adds almost `now` to the balance, and a finished one almost nothing.
+    """
     balances: Counter[_Route] = Counter()
     for route, counters in totals.items():
         balances[route] = sum(-total if outcome else total for outcome, total in counters)

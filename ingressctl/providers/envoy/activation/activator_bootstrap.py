@@ -240,7 +240,7 @@ def _build_holding_processors(mark: str = "") -> _Processors:
 
 
 def _build_processor(mark: str) -> ext_proc_pb2.ExternalProcessor:
-    """Return a filter that asks the activator. A `mark` tells it why."""
+    """Return a filter that calls the activator. A `mark` gives the reason for the call."""
     processor = shared.build_processor({mark: "true"} if mark else {}, header_protocol.INSPECTED)
     processor.allow_mode_override = True
     processor.mutation_rules.allow_all_routing.value = True
@@ -249,7 +249,10 @@ def _build_processor(mark: str) -> ext_proc_pb2.ExternalProcessor:
 
 
 def _build_later_processor(mark: str) -> ext_proc_pb2.ExternalProcessor:
-    """The request's first stream reports its end, so a later one need not."""
+    """Build an ext_proc configuration that skips the response trailers.
+
+    The request's first stream reports its end, so a later one need not.
+    """
     processor = _build_processor(mark)
     processor.processing_mode.response_trailer_mode = processor.processing_mode.SKIP
     return processor
@@ -267,7 +270,10 @@ def _build_pod_route(protocol: str) -> route_components_pb2.Route:
 
 
 def _build_read_ahead_route(limit: int) -> route_components_pb2.Route:
-    """No request leaves on this route, but a direct response would ignore the buffer limit."""
+    """Build the route that lets Envoy buffer up to `limit` bytes of a held request's body.
+
+    No request leaves on this route, but a direct response would ignore the buffer limit.
+    """
     route = shared.build_route(HTTP1)
     # Envoy pauses a connection when its buffer is full, and would not see it close.
     route.request_body_buffer_limit.value = limit + 1

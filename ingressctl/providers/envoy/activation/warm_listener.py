@@ -47,13 +47,16 @@ def configure(http: manager.HttpConnectionManager, source: ConfigSource) -> None
 
 
 def describe_route(route: Route, key: RevisionKey, limit: float) -> None:
-    """Store what the error responses of a warm route say."""
+    """Store the revision's name and limit in a warm route's metadata, for its error responses."""
     values = {"name": str(key), "limit": f"{limit:g}"}
     route.metadata.filter_metadata[ENDPOINT_NAMESPACE].update(values)
 
 
 def _set_request_id(http: manager.HttpConnectionManager) -> None:
-    """Name the revision. The bootstrap makes Envoy join these headers if they are repeated."""
+    """Set the request ID header to the values of the revision headers.
+
+    The bootstrap makes Envoy join these headers if they are repeated.
+    """
     value = "/".join(f"%REQ({name})%" for name in header_protocol.REVISION_HEADERS)
     listeners.set_early_header(http, "request-id", header_protocol.REQUEST_ID, value)
 

@@ -180,7 +180,10 @@ def _build_endpoints(name: str, route: WarmRoute) -> ClusterLoadAssignment:
 
 
 def _build_route_config(route: WarmRoute, routes: list[Route]) -> RouteConfiguration:
-    """The header changes are those of `header_protocol.build_forwarded_headers`."""
+    """Build the route configuration of a warm revision.
+
+    It changes the same headers as `header_protocol.build_forwarded_headers`.
+    """
     config = RouteConfiguration(validate_clusters={"value": False})
     host = config.virtual_hosts.add(name="warm", domains=route.hosts, routes=routes)
     for name in (shared.PROCESSOR_FILTER, bootstrap.READ_AHEAD_FILTER):
@@ -225,7 +228,10 @@ def _build_routes(warm: WarmRoute, cluster: str, *, is_hashed: bool) -> Iterator
 
 
 def _build_matchers(key: RevisionKey, *, is_hashed: bool) -> Iterator[HeaderMatcher]:
-    """A scope is selected by the start of the request ID, so the whole value is compared."""
+    """Yield the header matchers that a request must pass to take a revision's warm route.
+
+    The whole request ID is compared, because only its start selects the routing scope.
+    """
     yield HeaderMatcher(name=header_protocol.REQUEST_ID, string_match={"exact": "/".join(key)})
     yield HeaderMatcher(
         name=affinity.HEADER,

@@ -57,7 +57,7 @@ class WarmRoutes:
         xds.publish(None, warm_resources.build_default_resources())
 
     def record_request(self, key: RevisionKey, pods: RevisionPods, headers: Headers) -> None:
-        """Learn from a request that the activator accepted."""
+        """Record an accepted request's revision and host as a candidate for a warm route."""
         if not warm_route.can_be_warm(headers):
             return
         host = headers.get(header_protocol.HOST, "").lower()
@@ -75,7 +75,7 @@ class WarmRoutes:
                 del candidate.hosts[next(iter(candidate.hosts))]
 
     def record_load(self, key: RevisionKey) -> None:
-        """Keep the route of a revision that has warm requests."""
+        """Mark a revision as in use, so that its warm route is kept."""
         if candidate := self._candidates.get(key):
             candidate.last_used = time.monotonic()
 
@@ -119,7 +119,10 @@ class WarmRoutes:
         self._publish(key, candidate, route)
 
     def _can_keep_limit(self, route: WarmRoute) -> bool:
-        """Envoy keeps each pod within its slots only by always picking the least busy one."""
+        """Return whether Envoy alone can keep each pod of a route within its concurrency limit.
+
+        It can only if it always picks the least busy pod.
+        """
         is_least_busy = self._options.prefers_least_busy or len(route.endpoints) == 1
         return is_least_busy and not route.has_affinity
 
@@ -162,7 +165,10 @@ def _restrict_to_loan(route: WarmRoute | None, loan: SlotLoan) -> WarmRoute | No
 
 @lru_cache(maxsize=16_384)
 def _is_socket_address(endpoint: str) -> bool:
-    """An EndpointSlice may hold a host name, for which Envoy would reject a whole update."""
+    """Return whether an endpoint is an IP address with a valid port.
+
+    An EndpointSlice may hold a host name, for which Envoy would reject a whole update.
+    """
     ip, _, port = endpoint.rpartition(":")
     try:
         ipaddress.ip_address(ip.strip("[]"))

@@ -272,7 +272,10 @@ def _list_exposing(ref: Ref, reader: Reader) -> tuple[Ref, ...]:
 
 
 def _find_exposure(other: Raw, service: Raw) -> Ref | None:
-    """Public and local hosts often share their pods, and only the port keeps them apart."""
+    """Return the other Service if it is public and exposes the same port of the same pods.
+
+    Public and local hosts often share their pods, and only the port keeps them apart.
+    """
     if gateway_services.is_private(other):
         return None
     targets = (item.get("targetPort") or item.get("port") for item in list_ports(other))

@@ -446,8 +446,8 @@ PARTIAL_PROTECTION = define(
     "{remedy}",
 )
 """Cause: A gateway's own policy protects some hosts or paths of a service, but not all. A service
-also has hosts for its components and tags, and perhaps a path-based URL. Anyone can use those
-instead.
+also has hosts for its components and tags, and perhaps a path-based URL or a route of your own.
+Anyone can use those instead.
 
 Example: A SecurityPolicy targets the HTTPRoute `iris`. The route `iris-predictor`, for
 `iris-predictor-demo.example.com`, stays open.

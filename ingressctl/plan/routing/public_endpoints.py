@@ -3,11 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from itertools import product
 
 from ingressctl.api.kserve import route_labels
 from ingressctl.api.records import Record
 from ingressctl.api.refs import Raw, Ref, controller_ref
-from ingressctl.core.model import ACME_PATH
+from ingressctl.core.calls import backends
+from ingressctl.core.model import ACME_PATH, Service
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source import route_tables
 from ingressctl.core.source.checks import CheckContext
@@ -31,6 +33,8 @@ class Endpoint(Record):
     rule: str = ""
     ports: tuple[int, ...] = ()
     """The gateway's ports, or none for all of them."""
+    is_written: bool = False
+    """Whether the route is a user's own, which only its backend ties to the service."""
 
 
 def list_endpoints(context: CheckContext) -> Iterator[Endpoint]:
@@ -51,14 +55,21 @@ def _read_host(host: VirtualHost, reader: Reader, context: CheckContext) -> Iter
     for rule, match in rule_coverage.list_applicable(host):
         route, found = reader.get(rule.source) or {}, match.match.path
         path = found.value if found and found.kind != "regex" else ""
-        service = _find_service(rule, route, reader, context)
-        if service and not rule.status and not path.startswith(ACME_PATH):
-            entries = (
-                entry for entry in host.entries if not match.entries or entry in match.entries
-            )
-            for entry in entries:
-                for name in host.hosts:
-                    yield Endpoint(service, entry, name, path, route, rule.name, host.ports)
+        if rule.status or path.startswith(ACME_PATH):
+            continue
+        own = _find_service(rule, route, reader, context)
+        entries = [entry for entry in host.entries if not match.entries or entry in match.entries]
+        services = (own,) if own else _list_backend_owners(rule, reader)
+        for service, entry, name in product(services, entries, host.hosts):
+            yield Endpoint(service, entry, name, path, route, rule.name, host.ports, not own)
+
+
+def _list_backend_owners(rule: TableRule, reader: Reader) -> list[Ref]:
+    """Return the InferenceServices and graphs whose Services a rule gives traffic to."""
+    targets = (split.target for split, share in rule.shares() if share)
+    found = (backends.identify(item.ref, reader) for item in targets if isinstance(item, Service))
+    owners = {item.owner for item in found if item and item.role != "former"}
+    return sorted(ref for ref in owners if ref.group_kind in route_labels.BY_KIND)
 
 
 def _find_service(rule: TableRule, route: Raw, reader: Reader, context: CheckContext) -> Ref | None:

@@ -7,7 +7,7 @@ from tests.cli.conftest import alone  # noqa: F401
 from tests.simulator.gate import measurement
 
 
-@pytest.mark.parametrize("seed", tiers.sample((1, 3, 4, 6, 7, 9, 10, 11)))
+@pytest.mark.parametrize("seed", tiers.sample((1, 3, 4, 6, 7, 9, 10, 11, 80)))
 @pytest.mark.parametrize("setup", ["ingressctl", "beside"])
 def test_the_verdicts_follow_from_the_requests(seed, setup, tmp_path):
     trials = measurement.run_trials(seed, tmp_path, setup)

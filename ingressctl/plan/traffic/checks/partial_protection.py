@@ -6,6 +6,7 @@ from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 
 from ingressctl.api.formats.messages.spelling import format_list
 from ingressctl.api.kserve import route_labels
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Kind, Ref, kind_of, ref_of
 from ingressctl.core.access.policy import requires_credentials
 from ingressctl.core.kinds import AUTHORIZATION_POLICY, HTTP_ROUTE, INGRESS
@@ -79,18 +80,21 @@ def check(context: CheckContext) -> Iterator[Finding]:
         by_service.setdefault(endpoint.service, []).append((endpoint, policy))
     for service, found in by_service.items():
         unprotected = [endpoint for endpoint, policy in found if policy is None]
-        policy = next((policy for _, policy in found if policy), None)
+        # A login on a user's own route need not be meant for the service's hosts.
+        policy = next((policy for item, policy in found if policy and not item.is_written), None)
         if policy and unprotected and not requires_credentials(context.reader.get(service) or {}):
             protected = _name_endpoints(item for item, guard in found if guard == policy)
-            yield Finding.of(
+            exposed = _name_endpoints(unprotected, protected)
+            finding = Finding.of(
                 codes.PARTIAL_PROTECTION,
                 service,
                 policy,
                 policy=str(policy),
                 protected=format_list(protected, MAX_LISTED),
-                open=format_list(_name_endpoints(unprotected, protected), MAX_LISTED),
+                open=format_list(exposed, MAX_LISTED),
                 remedy=_REMEDIES[policy.group_kind],
             )
+            yield replace(finding, failed_urls=frozenset(exposed))
 
 
 def _name_endpoints(endpoints: Iterable[Endpoint], taken: Sequence[str] = ()) -> list[str]:

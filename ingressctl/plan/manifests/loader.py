@@ -433,10 +433,10 @@ def _validate_metadata(metadata: Any) -> Iterator[_Violation]:
 
 
 def _validate_metadata_fields(metadata: Mapping[str, Any]) -> Iterator[_Violation]:
-    if not metadata.get("name"):
+    if metadata.get("name") in (None, ""):
         yield _Violation(("metadata",), "has no metadata.name", "give the object a name")
     for key in ("name", "namespace", "uid"):
-        if metadata.get(key) and not isinstance(metadata[key], str):
+        if metadata.get(key) is not None and not isinstance(metadata[key], str):
             yield _build_type_violation(("metadata", key), metadata[key], "a string")
     yield from _validate_names(metadata)
     for key in ("labels", "annotations"):
@@ -561,6 +561,9 @@ def _build_type_violation(path: FieldPath, value: Any, expected: str) -> _Violat
     is_collection = isinstance(value, dict | list)
     if expected == "a string" and value is None:
         remedy = 'write "" for an empty string, or remove the key'
+    elif expected == "a string" and isinstance(value, bool):
+        words = "true, y, yes or on" if value else "false, n, no or off"
+        remedy = f"write the value in quotes, because YAML reads {words} as a boolean"
     elif expected == "a string" and not is_collection:
         remedy = f'write "{format_scalar(value)}" in quotes'
     elif path[:-1] in (("metadata", "annotations"), ("data",)):

@@ -6,7 +6,7 @@ that a provider cannot express are reported as findings.
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from datetime import datetime
 
 from ingressctl.api.formats.go.durations import parse_seconds
@@ -241,10 +241,21 @@ def _format_target(target: Target) -> str:
 
 
 def _format_actions(rule: TableRule) -> str:
-    words = [_format_filter(item) for item in rule.filters]
+    words = sorted(map(_format_filter, _normalize_host_rewrites(rule.filters)))
     words += [f"timeout {rule.timeout}"] if rule.timeout else []
     words += [f"start timeout {rule.start_timeout}"] if rule.start_timeout else []
     return f" ({'; '.join(words)})" if words else ""
+
+
+def _normalize_host_rewrites(filters: Iterable[Filter]) -> Iterator[Filter]:
+    """Yield the filters, with a Host header as the rewrite that it amounts to."""
+    for item in filters:
+        if not isinstance(item, SetHeaders):
+            yield item
+            continue
+        yield from (RewriteHost(value) for name, value in item.headers if name.lower() == "host")
+        if others := tuple(pair for pair in item.headers if pair[0].lower() != "host"):
+            yield replace(item, headers=others)
 
 
 def _format_filter(item: Filter) -> str:

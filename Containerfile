@@ -9,6 +9,7 @@ COPY ingressctl ingressctl
 COPY templates templates
 COPY crds crds
 COPY docs docs
+COPY examples examples
 RUN python -m pip install -q --no-index --find-links /wheels hatchling
 RUN python -m pip wheel -q --no-deps --no-build-isolation -w /wheels .
 RUN python -m venv /opt/ingressctl

@@ -165,6 +165,9 @@ check-readme:
 	awk '/^```sh/ {found = 1; next} found && /^```/ {exit} found && !/^make test/' README.md >build/readme.sh
 	grep -q '^pip install' build/readme.sh
 	PATH="$(abspath build/readme-venv)/bin:$$PATH" PIP_COMPILE=false bash -ex build/readme.sh
+	rm -rf build/readme-example
+	build/readme-venv/bin/ingressctl example build/readme-example
+	cd build/readme-example && ../readme-venv/bin/ingressctl check
 
 # actionlint runs shellcheck on the scripts of a workflow if it is on the PATH. It validates
 # action.yml because the workflow uses it, but does not follow it to the action's scripts.

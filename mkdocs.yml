@@ -29,6 +29,8 @@ nav:
   - Overview: index.md
   - Getting started:
       - getting-started/tutorial.md
+      - getting-started/controller.md
+      - getting-started/rollout-plans.md
       - getting-started/local.md
       - getting-started/cluster.md
   - concepts.md

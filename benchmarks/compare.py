@@ -19,7 +19,7 @@ from aiohttp.typedefs import Handler
 from benchmarks import output
 from tests.cli.compare_servers import route_by_tag, serve
 
-MANIFEST = Path(__file__).parents[1] / "examples/canary.yaml"
+MANIFEST = Path(__file__).parents[1] / "examples/iris/canary.yaml"
 REQUEST = json.dumps({"instances": [[0.123456] * 400]}) + "\n"
 NUMBERS = 20
 

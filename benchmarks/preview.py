@@ -8,6 +8,7 @@ program's startup.
 from __future__ import annotations
 
 import json
+import shutil
 import sys
 import tempfile
 from pathlib import Path
@@ -23,7 +24,7 @@ from tests import builders
 ROUNDS = 7
 
 README_PAIRS = 21
-README_COMMAND = "preview -f examples/canary.yaml --against examples/deployed -o human"
+README_EXAMPLE = releases.ROOT / "examples" / "iris"
 
 
 def write_inputs(folder: Path, count: int) -> dict[str, list[str]]:
@@ -70,9 +71,14 @@ def write_inputs(folder: Path, count: int) -> dict[str, list[str]]:
 
 def measure_readme_ratio(released: Path) -> float:
     """Run the example here and in the release by turns, and compare the fastest runs."""
-    words = README_COMMAND.split()
-    runs = {"current": (releases.ROOT, words), "released": (released, words)}
-    cpu = commands.measure_fastest(runs, README_PAIRS)
+    with tempfile.TemporaryDirectory() as name:
+        # The release cannot read the example's project file, so flags stand in for it.
+        skip = shutil.ignore_patterns(".ingressctl.yaml")
+        folder = shutil.copytree(README_EXAMPLE, Path(name, "iris"), ignore=skip)
+        words = ["preview", "-f", str(folder), "--against", str(folder / "deployed")]
+        words += ("--setup", "routes", "--provider", "istio", "-o", "human")
+        runs = {"current": (releases.ROOT, words), "released": (released, words)}
+        cpu = commands.measure_fastest(runs, README_PAIRS)
     return cpu["current"] / cpu["released"]
 
 

@@ -33,8 +33,8 @@ from rich.table import Table
 
 ROOT = Path(__file__).resolve().parents[1]
 FILES = Path("examples/demo")
-TAGGED = Path("examples/tag-routing.yaml")
-CANARY = Path("examples/canary.yaml")
+TAGGED = Path("examples/controller/tag-routing.yaml")
+CANARY = Path("examples/iris/canary.yaml")
 SCALED = Path("examples/scale-to-zero.yaml")
 PRIVATE = Path("examples/private.yaml")
 SERVER = Path("examples/model_server.py")
@@ -194,9 +194,9 @@ def compare_versions() -> None:
     port, flags = free_port(), ["-f", str(CANARY)]
     python = shlex.quote(os.path.relpath(sys.executable, ROOT))
     for version, service in enumerate(("iris-predictor", "iris-blue-predictor"), start=1):
-        flags += ("--run", f"{service}={python} examples/iris_server.py {version}")
+        flags += ("--run", f"{service}={python} examples/iris/iris_server.py {version}")
     with run_gateway(port, *flags, "-q"):
-        args = ("-f", str(CANARY), "-d", "@examples/requests.jsonl", "-q")
+        args = ("-f", str(CANARY), "-d", "@examples/iris/requests.jsonl", "-q")
         report = run("canary", "iris", "compare", *args, f"--gateway=127.0.0.1:{port}", expect=1)
     print(report)
     if "6 of 8 responses agree" not in report:

@@ -4,21 +4,13 @@ metadata:
   name: iris
   namespace: tutorial
   annotations:
-    serving.kserve.io/enable-tag-routing: "true" # optional: a host for each revision
+    serving.kserve.io/enable-tag-routing: "true"
 spec:
   predictor:
     containers:
       - name: kserve-container
         image: docker.io/library/python:3.14-slim
         command: [python3, /app/iris_server.py, "1"] # the model's version
-        resources: {requests: {cpu: 50m, memory: 64Mi}}
-        volumeMounts: [{name: code, mountPath: /app, readOnly: true}]
-    volumes: [{name: code, configMap: {name: iris-code}}]
-  transformer:
-    containers:
-      - name: kserve-container
-        image: docker.io/library/python:3.14-slim
-        command: [python3, /app/iris_transformer.py]
         resources: {requests: {cpu: 50m, memory: 64Mi}}
         volumeMounts: [{name: code, mountPath: /app, readOnly: true}]
     volumes: [{name: code, configMap: {name: iris-code}}]

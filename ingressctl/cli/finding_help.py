@@ -6,10 +6,10 @@ import re
 import sys
 from collections.abc import Iterator
 from importlib import resources
-from pathlib import Path
 
 from ingressctl import finding_codes
 from ingressctl.api.formats.messages import manual_pages, spelling
+from ingressctl.cli import bundled_files
 from ingressctl.cli.exit_status import CommandError
 from ingressctl.cli.output import layout
 from ingressctl.cli.output.console import Colorizer, Printer
@@ -21,8 +21,6 @@ MAX_WIDTH = 100
 
 _CODE = re.compile(r"\[?(?:IC)?(\d+)\]?", re.IGNORECASE)
 """``IC3501``, also as ``ic3501``, ``3501`` or the ``[IC3501]`` of a message."""
-
-_PACKAGE = Path(__file__).resolve().parents[1]
 _FENCE = "```"
 _INDENT = "  "
 
@@ -63,7 +61,7 @@ def print_code(code: str, printer: Printer, *, as_json: bool) -> None:
 
 def print_page(citation: str, printer: Printer) -> None:
     """Print a page of the manual, which a wheel has inside the package. Raises CommandError."""
-    root = _PACKAGE if (_PACKAGE / "docs").is_dir() else _PACKAGE.parent
+    root = bundled_files.find_root()
     pages = {page.relative_to(root).as_posix(): page for page in root.glob("docs/**/*.md")}
     name = citation.partition("#")[0]
     if name not in pages:

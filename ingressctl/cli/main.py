@@ -24,6 +24,7 @@ from ingressctl.cli.exit_status import CommandError
 
 COMMANDS: Mapping[str, str] = MappingProxyType(
     {
+        "example": "Write an example with a canary into an empty folder.",
         "preview": "Show what applying files would change.",
         "check": "Find problems in files, directories or a cluster.",
         "explain": "Show where a request would go and why, or what a finding means.",
@@ -53,10 +54,12 @@ HELP = """Traffic routing for model serving on Kubernetes.
 
 \b
 Examples:
+  ingressctl example iris
   ingressctl preview -f model.yaml
   ingressctl check -f folder/ -R
   ingressctl explain http://model-default.example.com/v1/models/model:predict -f model.yaml
-  ingressctl render -f model.yaml --provider gateway_api
+  ingressctl canary model set 20 -f model.yaml
+  ingressctl up -f model.yaml --stub
 
 Every flag has an environment variable: --config-namespace is INGRESSCTL_CONFIG_NAMESPACE.
 

@@ -84,7 +84,9 @@ def parse_compat(text: str) -> Compat:
     try:
         return Compat.parse(text)
     except UnknownSwitchError as error:
-        raise CommandError.of(f"--compat: {error}", "see version --differences") from None
+        raise CommandError.of(
+            f"--compat: {error}", "see ingressctl version --differences"
+        ) from None
 
 
 def complete_provider(incomplete: str) -> list[str]:
@@ -338,6 +340,11 @@ class ConnectionFlags:
     as_group: Annotated[
         list[str], typer.Option("--as-group", metavar="GROUP", help="Group to impersonate.")
     ] = field(default_factory=list)
+
+    @property
+    def names_cluster(self) -> bool:
+        """Whether a flag selects a cluster."""
+        return bool(self.kubeconfig or self.context or self.cluster)
 
 
 @dataclass(frozen=True, slots=True)

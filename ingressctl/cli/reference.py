@@ -7,7 +7,7 @@ from typing import Any, get_args
 
 from ingressctl.cli import help_format, main, options
 
-_POD_PROGRAMS = ("router", "activator")
+_POD_PROGRAMS = ("run", "router", "activator")
 """Commands that users do not type, because the controller or the chart starts them in a pod."""
 
 

@@ -380,7 +380,7 @@ SERVICE_NOT_READY = define(
     "warning",
     "service not ready",
     "{subject} is not ready: {cause}",
-    "run ingressctl describe {target}, with the same files or cluster",
+    "run ingressctl describe {target}",
 )
 """Cause: A service is not Ready, and is not stopped on purpose. It is either on the cluster or in
 a dump, or a manifest that the simulation cannot make ready. The message names the deepest object

@@ -660,7 +660,7 @@ ingressctl check -f example.yaml --against git:HEAD --setup rollouts
 ```
 
 Fix: List the annotation before any service has a plan, with the command in
-docs/getting-started/tutorial.md. An upgrade of KServe can drop the entry.
+docs/getting-started/rollout-plans.md. An upgrade of KServe can drop the entry.
 """
 
 SIZES_FORM_GANGS = define(

@@ -613,7 +613,8 @@ URL_STOPS_ANSWERING = define(
     "warning",
     "URL stops answering",
     "{urls} will stop answering",
-    "see preview -o traffic; if this is intended, accept the change, or pass --ignore IC3501",
+    "see ingressctl preview -o traffic; if this is intended, accept the change, "
+    "or pass --ignore IC3501",
 )
 """Cause: A URL that answers before the change does not answer after it. A service or route is
 deleted, renamed or made private, its domain changes, or its backend can no longer be reached. The
@@ -647,7 +648,8 @@ PRIVATE_SERVICE_BECOMES_PUBLIC = define(
     "warning",
     "private service becomes public",
     "{urls} will expose what was only reachable inside the cluster",
-    "see preview -o traffic; if this is intended, accept the change, or pass --ignore IC3502",
+    "see ingressctl preview -o traffic; if this is intended, accept the change, "
+    "or pass --ignore IC3502",
 )
 """Cause: After the change, a public URL reaches a backend that was only reachable inside the
 cluster. A visibility label is removed, or a new route leads to a private service.

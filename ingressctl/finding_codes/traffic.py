@@ -227,7 +227,8 @@ KNATIVE_SPLIT_CHANGES = define(
     "info",
     "traffic split changes in the Knative Service",
     "the traffic split changes from {old} to {new}; it is set in {service}, not in the routes",
-    "check that this is the split that you intend; preview -o traffic shows it for each URL",
+    "check that this is the split that you intend; "
+    "ingressctl preview -o traffic shows it for each URL",
 )
 """Cause: The change moves traffic between Knative revisions. That split is part of the Knative
 Service, which KServe writes, so a diff of the routes does not show it.

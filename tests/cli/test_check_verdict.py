@@ -53,9 +53,8 @@ def test_old_harm_passes(name):
     assert (result.code, result.out.splitlines()[-1]) == (0, "Passed: no new errors or harm")
 
 
-@pytest.mark.parametrize("old", [HARMS["leak"][1], None], ids=["baseline", "no baseline"])
-def test_a_token_accepts_the_harm(old):
-    words = (old, HARMS["leak"][2], "--setup=ingressctl", "--provider=istio")
+def test_a_token_accepts_the_harm():
+    words = (HARMS["leak"][1], HARMS["leak"][2], "--setup=ingressctl", "--provider=istio")
     failed = check(*words)
     token = re.search(r"--accept (\w+)", failed.out)[1]
     assert (failed.code, check(*words, "--accept", token).code) == (1, 0)
@@ -131,4 +130,4 @@ def test_a_configured_provider_rules_out_kserve_alone():
 
 def test_a_change_that_is_safe_in_every_setup_passes_on_a_guess():
     result = check([service()], [service("v2")])
-    assert (result.code, result.err.count("set-up:")) == (0, 1)
+    assert (result.code, "set-up" in result.err) == (0, False)

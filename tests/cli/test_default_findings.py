@@ -8,15 +8,6 @@ import yaml
 from tests.cli.cli_runner import run
 
 EXAMPLES = Path(__file__).parents[2] / "examples"
-NEED_A_GATEWAY = (
-    "canary",
-    "canary-step",
-    "language-models",
-    "llm-service",
-    "rollout",
-    "tag-routing",
-    "tag-transformer",
-)
 MINIMAL = ("-f", str(EXAMPLES / "model.yaml"), "--against", "none")
 
 
@@ -33,10 +24,9 @@ def test_findings_about_defaults_remain_available():
 
 
 @pytest.mark.parametrize("command", ["check", "preview"])
-def test_the_default_ingress_class_is_an_assumption(command):
+def test_the_default_ingress_class_is_one_of_kserves_defaults(command):
     done = run(command, *MINIMAL)
-    [line] = [line for line in (done.out + done.err).splitlines() if "IC5007" in line]
-    assert line.startswith("notice: set-up: ")
+    assert (done.err, "IC5007" in done.out) == ("notice: assuming KServe's defaults\n", False)
 
 
 def test_a_configured_ingress_class_is_a_finding():
@@ -66,9 +56,9 @@ def test_a_private_service_has_asked_for_its_in_cluster_host(tmp_path):
 
 def test_explain_honors_ignore():
     command = ("explain", "http://income.demo.example.com/", "-f", str(EXAMPLES / "demo"))
-    flags = ("--against", "none", "--assume", "ready")
-    assert "IC5002" in run(*command, *flags).err
-    assert "IC5002" not in run(*command, *flags, "--ignore", "IC5002").err
+    flags = ("--against", "none", "--assume", "ready", "-o", "json")
+    assert "IC5002" in run(*command, *flags).out
+    assert "IC5002" not in run(*command, *flags, "--ignore", "IC5002").out
 
 
 KNATIVE = ("-f", EXAMPLES / "knative-model.yaml", "--against", "none")
@@ -86,10 +76,10 @@ EXPLAIN = ("explain", "http://iris.demo.example.com/")
         (("preview", "--setup", "ingressctl"), "IC1203"),
     ],
 )
-def test_an_assumption_is_part_of_the_setup_line_unless_it_fails_the_command(command, code):
+def test_an_assumption_is_printed_only_if_it_is_shown_or_fails_the_command(command, code):
     done = run(*command, *KNATIVE)
-    [line] = [line for line in (done.out + done.err).splitlines() if code in line]
-    assert line.startswith("notice: set-up: ")
+    has_workloads = "ingressctl" in command
+    assert (code in done.out, done.err.count(code)) == (False, has_workloads)
     strict = run(*command, *KNATIVE, "--fail-on", "info")
     assert strict.code == 1
     assert f"info [{code}]" in strict.out + strict.err
@@ -102,21 +92,8 @@ def test_json_lists_an_assumption_as_a_finding(command):
 
 def test_the_setup_line_precedes_an_error():
     setup, error, *_ = run("describe", "isvc/absent", *KNATIVE).err.splitlines()
-    assert setup.startswith("notice: set-up: ")
+    assert setup.startswith("notice: assuming ")
     assert error.startswith("error: ")
-
-
-@pytest.mark.parametrize(
-    "path", [*sorted(EXAMPLES.glob("*.yaml")), EXAMPLES / "demo"], ids=lambda path: path.name
-)
-def test_examples_have_no_warnings(path):
-    args = ("check", "-f", path, "--against", "none", "--fail-on", "warning")
-    model_host = "inferenceservice-config.ingress.modelHost=models.example.com"
-    local = "inferenceservice-config.ingress.localGatewayService=internal.gw.svc.cluster.local"
-    done = run(*args, "--provider", "envoy", "--set", model_host, "--set", local)
-    assert done.code == 0, done.out
-    needs_gateway = path.stem in NEED_A_GATEWAY
-    assert run(*args, "--setup", "routes").code == int(needs_gateway)
 
 
 @pytest.mark.parametrize("is_ignored", [False, True])

@@ -15,7 +15,7 @@ from tests.cli.cli_runner import run
 
 ROOT = Path(__file__).parents[2]
 EXAMPLES = ROOT / "examples"
-PREVIEW = ("preview", "-f", EXAMPLES / "canary.yaml", "--against", EXAMPLES / "deployed")
+PREVIEW = ("preview", "-f", EXAMPLES / "iris/canary.yaml", "--against", EXAMPLES / "iris/deployed")
 UNUSED_BY_PREVIEW = (
     "api.admission.graphs",
     "api.comparison.tally",

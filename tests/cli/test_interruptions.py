@@ -13,7 +13,7 @@ from tests import large_inputs
 from tests.cli import compare_servers
 
 ROOT = Path(__file__).parents[2]
-CANARY = ROOT / "examples/canary.yaml"
+CANARY = ROOT / "examples/iris/canary.yaml"
 PIPE = asyncio.subprocess.PIPE
 
 

@@ -85,7 +85,7 @@ def test_without_valid_resources_a_plugin_renders_and_run_shows_the_declaration(
 
 def test_a_plugin_reports_the_weights_that_it_drops(install):
     install(target=MINIMAL)
-    done = run("check", "-f", str(EXAMPLES / "canary.yaml"), *FLAGS[2:], "-o", "json")
+    done = run("check", "-f", str(EXAMPLES / "iris/canary.yaml"), *FLAGS[2:], "-o", "json")
     findings = yaml.safe_load(done.out)["findings"]
     losses = [finding["message"] for finding in findings if finding["code"] == "IC4001"]
     assert any("no traffic" in loss for loss in losses), losses

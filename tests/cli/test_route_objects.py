@@ -23,7 +23,7 @@ def test_get_finds_each_object_that_explain_names(setup):
 
 
 def test_a_comparison_omits_the_rules_for_the_other_hosts_of_an_object():
-    flags = ("-f", EXAMPLES / "canary.yaml", "--against", "none", "-o", "json")
+    flags = ("-f", EXAMPLES / "iris/canary.yaml", "--against", "none", "-o", "json")
     done = run("render", *flags, "--compare", "istio,gateway_api")
     differing = {item["host"] for item in json.loads(done.out)["hosts"]}
     # Only these hosts refuse an unknown tag, for which the two providers have different statuses.

@@ -18,7 +18,6 @@ BESIDE = controller("--beside=kserve")
 ALONE = controller("--write=routes,workloads", "--provider=istio", "--compat=kserve")
 FROM_KSERVE = "KServe alone (from Deployment kserve/kserve-controller-manager)"
 OWN = "Deployment ingressctl/ingressctl"
-DEFAULT = "ingressctl's routes (the default; see --setup)"
 DISABLED = {
     "apiVersion": "v1",
     "kind": "ConfigMap",
@@ -86,9 +85,9 @@ def test_every_command_reports_the_setup_once(api, tmp_path, command, installed,
 @pytest.mark.parametrize(
     ("objects", "line"),
     [
-        ([MODEL], DEFAULT),
+        ([MODEL], None),
         ([MODEL, {**KSERVE, "status": {}}], FROM_KSERVE),
-        ([MODEL, {**KSERVE, "spec": {"replicas": 0}}], DEFAULT),
+        ([MODEL, {**KSERVE, "spec": {"replicas": 0}}], None),
         ([MODEL, ALONE], f"ingressctl alone, provider istio, compat kserve (from {OWN})"),
         ([MODEL, KSERVE, controller("--beside=kserve", "--dry-run")], FROM_KSERVE),
         ([MODEL, KSERVE, controller("--controllers=kingress")], FROM_KSERVE),
@@ -102,7 +101,8 @@ def test_every_command_reports_the_setup_once(api, tmp_path, command, installed,
     ],
 )
 def test_what_a_dump_shows(get, objects, line):
-    assert f"set-up: {line}" in get(objects).err
+    err = get(objects).err
+    assert f"set-up: {line}" in err if line else "set-up" not in err
 
 
 @pytest.mark.parametrize(
@@ -123,8 +123,9 @@ def test_flags_override_the_cluster(get, installed, flags, line):
 
 
 def test_flags_override_the_project(get):
-    assert "KServe alone (from .ingressctl.yaml)" in get([MODEL], setup="kserve").err
-    assert "beside KServe (from the flags)" in get([MODEL], "--beside=kserve", setup="kserve").err
+    assert "KServe alone (from .ingressctl.yaml)" in get([MODEL, KSERVE], setup="kserve").err
+    overridden = get([MODEL, KSERVE], "--beside=kserve", setup="kserve")
+    assert "beside KServe (from the flags)" in overridden.err
 
 
 @pytest.mark.parametrize(
@@ -227,29 +228,25 @@ def test_a_dump_without_its_configuration_warns_if_the_defaults_do_not_fit(get):
 
 
 RUNTIME = "runtime kserve-sklearnserver (IC1203)"
-CLASS = "IngressClass istio (IC5007)"
-LISTENERS = (
-    "a listener for every host on knative-serving/knative-ingress-gateway, "
-    "knative-serving/knative-local-gateway (IC5002)"
-)
 
 
 @pytest.mark.parametrize(
     ("command", "assumptions"),
     [
-        ("preview", f", ready workloads and {CLASS}"),
-        ("preview -o yaml", " and ready workloads"),
+        ("preview", ""),
+        ("render", ""),
         ("get routes", " and ready workloads"),
-        ("canary iris status", " and ready workloads"),
-        ("describe iris", f", ready workloads and {RUNTIME}"),
-        ("check", f", ready workloads, {RUNTIME}, {LISTENERS} and {CLASS}"),
+        ("canary iris status", ""),
+        ("describe iris", " and ready workloads"),
+        ("check", ""),
+        ("render --setup ingressctl", f" and {RUNTIME}"),
     ],
 )
-def test_every_command_states_its_setup_in_a_single_line(tmp_path, command, assumptions):
+def test_every_command_states_its_assumptions_in_a_single_line(tmp_path, command, assumptions):
     for name in ("iris", "other"):
         service = {**MODEL, "metadata": {"name": name}}
         (tmp_path / f"{name}.yaml").write_text(yaml.safe_dump(service))
     result = run(*command.split(), "-f", tmp_path, "--against", "none")
     assert [line for line in result.err.splitlines() if line.startswith("notice:")] == [
-        f"notice: set-up: {DEFAULT}; assuming KServe's defaults{assumptions}"
+        f"notice: assuming KServe's defaults{assumptions}"
     ]

@@ -10,7 +10,7 @@ import yaml
 from tests import builders
 from tests.cli.cli_runner import run
 
-EXAMPLE = Path(__file__).parents[2] / "examples/tag-transformer.yaml"
+EXAMPLE = Path(__file__).parents[2] / "examples/controller/tag-transformer.yaml"
 HEADER = "Knative-Serving-Tag"
 PRIVATE = {"networking.kserve.io/visibility": "cluster-local"}
 NEW_MODEL = "gs://models/iris/2"

@@ -53,7 +53,7 @@ def test_the_notices_of_check_take_three_lines_unless_all_are_asked_for(tmp_path
     terminal()
     notices = run(*args).err
     assert len(notices.splitlines()) <= 3
-    assert " ".join(notices.split()).endswith("stock runtimes and open gateways (see --show-all)")
+    assert " ".join(notices.split()).endswith("and KServe's defaults (see --show-all)")
     everything = run(*args, "--show-all")
     assert "Dashboard" in everything.err
     assert "IC5002" in everything.out

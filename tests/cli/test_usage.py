@@ -79,7 +79,7 @@ def test_an_action_shows_only_its_own_flags(words):
     ],
 )
 def test_an_action_may_precede_the_name(words, name_first):
-    flags = ("-f", Path(__file__).parents[2] / "examples/canary.yaml", "--provider", "istio")
+    flags = ("-f", Path(__file__).parents[2] / "examples/iris/canary.yaml", "--provider", "istio")
     done = run("canary", *words.split(), *flags)
     assert "blue" in done.out
     assert done == run("canary", *name_first.split(), *flags)

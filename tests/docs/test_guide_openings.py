@@ -10,6 +10,8 @@ DOCS = generator.ROOT / "docs"
 FOLDERS = ("getting-started", "install", "guides", "gateways", "knative", "operations")
 GUIDES = [page for page in generator.PAGES if page.parent in [DOCS / name for name in FOLDERS]]
 FOR_EVERY_INSTALLATION = {"upgrade.md", "sizing.md"}
+FIRST_PAGES = {"tutorial.md", "controller.md", "rollout-plans.md"}
+"""They name what the reader needs without the terms that they have yet to introduce."""
 
 
 def name_page(page):
@@ -25,6 +27,8 @@ def test_a_guide_opens_with_its_set_up_mode_and_release(page):
     opening = page.read_text("utf-8").split("\n\n")[1]
     assert opening.startswith("**Needs:** ")
     assert "\n" not in opening
+    if page.name in FIRST_PAGES or opening == "**Needs:** only the CLI.":
+        return
     assert "(../concepts.md#set-ups)" in opening
     assert re.search(r"(either|Standard|Knative) mode", opening)
     assert re.search(r"KServe (release|0\.\d+)|no KServe", opening)

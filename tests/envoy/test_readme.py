@@ -31,50 +31,50 @@ def list_offline_commands():
                 yield command, shown
 
 
-def split_without_latencies(text):
-    return re.sub(r"[\d.]+m?s\b", "", text).split()
+def assert_shown(shown, output):
+    """Compare the words. Three dots stand for any omitted lines."""
+    parts = (re.escape(" ".join(part.split())) for part in shown.split("...\n"))
+    assert re.fullmatch(".*".join(parts), " ".join(output.split())), output
 
 
-async def test_the_offline_commands_work_in_order(monkeypatch):
-    monkeypatch.chdir(ROOT)
+async def test_the_offline_commands_work_in_order(tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
     commands = list(list_offline_commands())
     assert len(commands) == 8
     async with contextlib.AsyncExitStack() as stack:
         for command, shown in commands:
-            invocation, _, wanted = command.partition(" | grep ")
-            program, *words = shlex.split(invocation)
-            if words[0] == "render":
-                assert f"kind: {shown}\n" in run(*words).out
-                continue
-            if words[0] == "up":
-                address = await stack.enter_async_context(run_up(ROOT, words[1:]))
-                continue
-            if program == "curl":
-                typed = command.replace("127.0.0.1:8080", address)
-                output = await asyncio.to_thread(subprocess.getoutput, typed)
+            program, *words = shlex.split(command)
+            if words[0] == "example":
+                assert run(*words).code == 0
+            elif words[0] == "render":
+                done = run(*words)
+                assert (done.code, f"kind: {shown}\n" in done.out) == (0, True)
+            elif words[0] == "up":
+                address = await stack.enter_async_context(run_up(tmp_path, words[1:]))
+            elif program == "curl":
+                typed = f"{command.replace('127.0.0.1:8080', address)} -sS"
+                assert_shown(shown, await asyncio.to_thread(subprocess.getoutput, typed))
             else:
                 # The test has no terminal, and uses a free port.
-                if words[0] == "preview":
-                    words += ("-o", "human")
-                if words[0] == "canary":
-                    words += ("--gateway", address)
+                words += ("-o", "human") if words[0] == "preview" else ("--gateway", address)
                 done = await asyncio.to_thread(run, *words, variables={"COLUMNS": "100"})
-                output = "\n".join(line for line in done.out.splitlines() if wanted in line)
-            assert split_without_latencies(output) == split_without_latencies(shown), command
+                assert_shown(shown, done.err + done.out)
 
 
-async def test_what_up_suggests_works_and_its_urls_pass_the_probe(monkeypatch):
-    monkeypatch.chdir(ROOT)
+async def test_what_up_suggests_works_and_its_urls_pass_the_probe(tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    run("example")
     (up,) = (command for command, _ in list_offline_commands() if " up " in command)
-    async with start_up(ROOT, shlex.split(up)[2:]) as (address, output):
+    async with start_up(tmp_path, shlex.split(up)[2:]) as (address, output):
         printed = await read_until(output, "Knative-Serving-Tag: stable")
         assert not printed_commands.list_problems(printed)
+        assert not re.findall(r"(?m)^(notice|warning|info)", printed)
         suggested = re.findall(r"curl .*", printed)
         assert len(suggested) == 5
         for command in suggested:
             response = await asyncio.to_thread(subprocess.getoutput, f"{command} -si")
             assert response.startswith("HTTP/1.1 200"), command
-        flags = ("-f", "examples/canary.yaml", "--provider", "envoy", "--gateway", address)
+        flags = ("--provider", "envoy", "--gateway", address)
         probed = await asyncio.to_thread(run, "probe", *flags, "--fail-on", "warning")
     assert probed.code == 0, probed.out
 
@@ -92,8 +92,8 @@ HTTPServer(("127.0.0.1", int(os.environ["PORT"])), Handler).serve_forever()
 
 
 HOSTS = [
-    ("canary.yaml", "stable-iris-predictor-demo.example.com"),
-    ("kserve/deployed.yaml", "iris.demo.example.com"),
+    ("iris/canary.yaml", "stable-iris-predictor-demo.example.com"),
+    ("knative-model.yaml", "iris.demo.example.com"),
 ]
 
 

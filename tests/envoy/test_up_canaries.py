@@ -35,7 +35,7 @@ async def wait_for_backend(up, host, tag, backend):
     pytest.fail(f"{host} does not reach {backend}")
 
 
-async def test_the_guide_reaches_a_standard_mode_canary(tmp_path):
+async def test_a_tag_reaches_a_standard_mode_canary(tmp_path):
     (file := tmp_path / "iris.yaml").write_text(FIRST)
     async with running(file, logs_requests=True) as up:
         file.write_text(FIRST + BLUE)
@@ -166,7 +166,7 @@ def test_output_that_is_no_log_entry_is_skipped():
 
 
 async def test_up_warns_that_it_runs_no_plan():
-    async with running(GUIDE.parents[2] / "examples/rollout.yaml") as up:
+    async with running(GUIDE.parents[2] / "examples/controller/rollout.yaml") as up:
         await up.wait_for_log(
             "warning: InferenceService demo/churn: up does not run its rollout plan"
         )

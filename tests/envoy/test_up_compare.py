@@ -148,17 +148,12 @@ async def test_a_single_revision_never_passes(tmp_path, versions, settings):
     ("second_version", "code", "message"),
     [("2", 1, "6 of 8 responses agree"), ("1", 2, "up runs the same command for both versions")],
 )
-async def test_the_recipe_of_the_guide_for_knative_mode(tmp_path, second_version, code, message):
-    (tmp_path / "first.yaml").write_text(KNATIVE)
-    (tmp_path / "iris.yaml").write_text(CANARY)
-    (tmp_path / "examples").symlink_to(GUIDE.parents[2] / "examples")
-    recipe = re.search(r"# Knative mode\ningressctl up (.*?)```", GUIDE.read_text(), re.DOTALL)[1]
-    words = shlex.split(recipe.replace("\\\n", "").replace(".py 2", f".py {second_version}"))
-    async with run_up(tmp_path, words) as address:
-        files = ("-f", tmp_path / "iris.yaml", "-d", f"@{tmp_path}/examples/requests.jsonl")
-        done = await asyncio.to_thread(
-            run, "canary", "iris", "compare", *files, "--gateway", address
-        )
+async def test_the_recipe_of_the_guide_for_knative_mode(monkeypatch, second_version, code, message):
+    monkeypatch.chdir(root := GUIDE.parents[2])
+    text = GUIDE.read_text().replace("\\\n", "").replace(".py 2", f".py {second_version}")
+    up, compare = map(shlex.split, re.findall(r"(?m)^ingressctl (?:up|(?=canary))(.*)", text))
+    async with run_up(root, up) as address:
+        done = await asyncio.to_thread(run, *compare, "--gateway", address)
     assert done.code == code, done.err
     assert message in done.out + done.err
 
@@ -168,9 +163,9 @@ async def test_the_recipe_of_the_guide_for_knative_mode(tmp_path, second_version
 async def test_the_models_of_the_rollout_guide(tmp_path, version, agreeing):
     guide, root = GUIDE.with_name("rollouts.md").read_text(), GUIDE.parents[2]
     (file := tmp_path / "iris.yaml").write_text(re.search(r"(?s)```yaml\n(.*?)```", guide)[1])
-    server = f"{shlex.quote(sys.executable)} examples/iris_server.py"
+    server = f"{shlex.quote(sys.executable)} examples/iris/iris_server.py"
     servers = (f"--run=iris-predictor={server} 1", f"--run=iris-next-predictor={server} {version}")
     async with run_up(root, ("-f", file, *servers)) as address:
-        flags = ("-f", file, "-d", f"@{root}/examples/requests.jsonl", "--gateway", address)
+        flags = ("-f", file, "-d", f"@{root}/examples/iris/requests.jsonl", "--gateway", address)
         done = await asyncio.to_thread(run, "canary", "iris", "compare", *flags)
     assert f"{agreeing} of 8 responses agree" in done.out, done.err

@@ -112,8 +112,8 @@ def check(tmp_path, monkeypatch):
 
 def test_the_first_source_that_shows_a_release_decides(check):
     cluster = [manager(f"{UPSTREAM}:v0.17.1"), OLD]
-    assert "; assuming KServe 0.20 (see --kserve-release)" in check("--setup", "kserve")
-    assert "; assuming KServe 0.15.0 (from the stored" in check("--setup", "beside", cluster=[OLD])
+    assert "assuming KServe 0.20 (see --kserve-release)" in check("--setup", "kserve")
+    assert "assuming KServe 0.15.0 (from the stored" in check("--setup", "beside", cluster=[OLD])
     assert "kserve/kserve-controller-manager); KServe 0.17.1" in check(cluster=cluster)
     output = check(cluster=cluster, project='controller: {kserve-release: "0.14"}')
     assert "; KServe 0.14 (from .ingressctl.yaml)" in output

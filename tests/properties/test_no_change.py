@@ -17,6 +17,8 @@ PATHS = sorted(
     (
         *REPROS.values(),
         *ROOT.glob("examples/*.yaml"),
+        *ROOT.glob("examples/controller/[!.]*.yaml"),
+        ROOT / "examples/iris/canary.yaml",
         ROOT / "examples/demo",
         ROOT / "tests/cli/coverage/platform.yaml",
     )

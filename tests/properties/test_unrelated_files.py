@@ -20,7 +20,7 @@ from tests.repros.folders import INPUTS
 
 STRANGER = "zz"
 """Every added object has this in its name, so that its own results can be told apart."""
-_HOST_COUNT = re.compile(r"\n*\d+ hosts? (is|are) served, but none is similar.*")
+_HOST_COUNT = re.compile(r"\n*\d+ hosts? (is|are) served, but none is similar\nhelp: .*")
 """This hint counts the added hosts too, and is omitted if there are no hosts."""
 FILES = {
     "vocab.json": '{"kind": 2, "spec": 3, "metadata": 4, "apiVersion": 5}',

@@ -24,7 +24,7 @@ PRIVATE_MODEL = f"{registry.PRIVATE_HOST}/model:1"
 
 _SOURCES = (
     *("Containerfile", "requirements.lock", "pyproject.toml", "README.md", "LICENSE"),
-    *("ingressctl", "templates", "crds", "docs"),
+    *("ingressctl", "templates", "crds", "docs", "examples"),
 )
 _PYTHON = "3.14"
 """The version in the Containerfile. Debian's 3.11 runs the models and the earlier releases."""

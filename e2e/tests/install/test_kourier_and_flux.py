@@ -16,7 +16,7 @@ from ingressctl.api.kserve import rollouts
 
 PARTS = (beds.CONTROLLERS,)
 DEPLOYERS = terminal.ROOT / "docs" / "guides" / "deployers.md"
-TUTORIAL = tutorial.PAGE
+PLANS = tutorial.PLANS
 INSTALL = """
 helm upgrade --install ingressctl templates/chart -n ingressctl --create-namespace --wait \
     -f templates/chart/values/rollouts.yaml --set replicas=1
@@ -25,9 +25,8 @@ HOST = "iris-predictor-{}.example.com"
 """Without Istio's VirtualService, only the components have hosts."""
 ON_KOURIER = {
     "-n istio-system get service istio-ingressgateway": "-n kourier-system get service kourier",
-    "http://iris-tutorial.example.com, and 5": "iris-transformer-tutorial.example.com, and 3",
-    "//iris-tutorial.example.com": "//iris-transformer-tutorial.example.com",
-    "//iris.tutorial.svc": "//iris-transformer.tutorial.svc",
+    "http://iris-tutorial.example.com, and 3": "iris-predictor-tutorial.example.com, and 1",
+    "more hosts": "more host",
 }
 READY, FAILED = "ReconciliationSucceeded", "HealthCheckFailed"
 
@@ -47,13 +46,15 @@ def cluster(bed, pods):
 def shell(cluster):
     """Return a shell after the tutorial's installation, even if that test is not selected."""
     if "serviceAnnotationDisallowedList" in cluster.run(INSTALL):  # the chart's notes ask for it
-        cluster.run(terminal.read_commands("Keep plans off the pods", TUTORIAL)[0])
+        cluster.run(terminal.read_commands("Keep plans off the pods", PLANS)[0])
     return cluster
 
 
 def test_the_tutorial_works_with_kouriers_address(cluster):
-    tutorial.Reader(cluster, ON_KOURIER).follow(skipped=("helm uninstall",))
-    assert cluster.run("kubectl get revisions -n tutorial -o=name").count("transformer") == 1
+    reader = tutorial.Reader(cluster)
+    reader.follow(tutorial.CANARY, replacements=ON_KOURIER)
+    reader.follow(tutorial.CONTROLLER)
+    reader.follow(tutorial.PLANS, skipped=("helm uninstall",))
     assert "serviceAnnotationDisallowedList" not in cluster.run(INSTALL)
 
     assert cluster.check() == []
@@ -64,12 +65,12 @@ def test_the_tutorial_works_with_kouriers_address(cluster):
         "graph isvc/iris",
         "canary iris status",
         "canary iris tags",
-        "explain http://iris-transformer-tutorial.example.com/v1/models/iris",
-        "preview -f iris.yaml",
+        "explain http://iris-predictor-tutorial.example.com/v1/models/iris",
+        "preview -f tutorial/iris.yaml",
         "probe iris",
     ):
         assert "istio" not in cluster.run(f"ingressctl {command} -n tutorial 2>&1").lower(), command
-    cluster.run("kubectl delete -f iris.yaml --wait=false")
+    cluster.run("kubectl delete -f tutorial/iris.yaml --wait=false")
 
 
 def test_gates_read_kouriers_counters(shell):

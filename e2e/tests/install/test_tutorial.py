@@ -1,4 +1,4 @@
-"""The tutorial works as typed on the real KServe, and prints what it shows.
+"""The tutorial and its two sequels work as typed on the real KServe, and print what they show.
 
 This test needs KServe's programs and manifests; see `e2e.addons.kserve`.
 """
@@ -20,5 +20,8 @@ def images():
 
 def test_the_tutorial_works_as_typed(bed, pods):
     kserve_cluster.install(bed)
-    tutorial.Reader(terminal.Terminal(bed)).follow()
+    reader = tutorial.Reader(terminal.Terminal(bed))
+    reader.follow(tutorial.CANARY)
+    reader.follow(tutorial.CONTROLLER)
+    reader.follow(tutorial.PLANS)
     assert "tutorial" not in bed.kubectl("get", "namespaces")

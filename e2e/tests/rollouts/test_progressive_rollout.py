@@ -17,7 +17,7 @@ from ingressctl.api.kserve import rollouts
 from ingressctl.core.status import conditions
 from tests.prometheus import running_prometheus
 
-EXAMPLE = Path(__file__).parents[3] / "examples/rollout.yaml"
+EXAMPLE = Path(__file__).parents[3] / "examples/controller/rollout.yaml"
 DOMAIN = runs.DOMAINS[0]
 
 

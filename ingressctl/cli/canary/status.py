@@ -32,7 +32,7 @@ def show(target: Target, flags: MetricsFlags, output_format: str, printer: Print
     """Print the status once. Raises CommandError afterwards if the metrics are unavailable."""
     description = target.reconcile(printer)
     observation = metrics.observe(flags, target, description)
-    _print(_render(description, observation, output_format), output_format, printer)
+    _print(_render(target, description, observation, output_format), output_format, printer)
     if observation and observation.error:
         raise CommandError.of(observation.error, "check the URL, or omit it")
 
@@ -52,7 +52,7 @@ def watch(
 
     updates, last = _merge(source, poll_metrics), None
     while True:
-        current = _render(description, observation, output_format)
+        current = _render(target, description, observation, output_format)
         if current != last:
             if last is not None:
                 printer.print_raw("---\n" if output_format == "yaml" else "\n")
@@ -110,9 +110,12 @@ def _merge(*producers: Producer) -> Iterator[Description | Observation | None]:
     raise update
 
 
-def _render(description: Description, observation: Observation | None, output_format: str) -> Any:
+def _render(
+    target: Target, description: Description, observation: Observation | None, output_format: str
+) -> Any:
     if output_format == "text":
-        return list(status_format.format_status(description, observation))
+        is_assumed = target.ref in target.context.settings.fresh
+        return list(status_format.format_status(description, observation, is_assumed=is_assumed))
     return [status_format.status_to_json(description, observation)]
 
 

@@ -24,9 +24,17 @@ _FIX_LABEL = "Fix: "
 _CURL_OPTION = re.compile(r"(?= -[Hd] )")
 
 
-def format_status(description: Description, observation: Observation | None) -> Iterator[str]:
-    """Yield the readiness, a table of variants, notes and the tags."""
-    yield from (*layout.wrap(describe_format.format_headline(description), WIDTH), "")
+def format_status(
+    description: Description, observation: Observation | None, *, is_assumed: bool = False
+) -> Iterator[str]:
+    """Yield the readiness, a table of variants, notes and the tags.
+
+    `is_assumed` means that the pods were not observed, but count as ready.
+    """
+    headline = describe_format.format_headline(description)
+    if is_assumed and description.cause is None:
+        headline += ", assuming that its pods start"
+    yield from (*layout.wrap(headline, WIDTH), "")
     shares = [share for split in description.splits for share in split.shares]
     measured = _format_measurements(description, observation)
     yield from split_table.format_compact(shares, measured, WIDTH)

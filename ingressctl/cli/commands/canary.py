@@ -19,7 +19,7 @@ from ingressctl.cli.canary.compare.flags import CompareFlags
 from ingressctl.cli.canary.metrics import MetricsFlags
 from ingressctl.cli.canary.target import Target
 from ingressctl.cli.exit_status import CommandError
-from ingressctl.cli.inputs import cluster_reader, command_context
+from ingressctl.cli.inputs import cluster_reader, command_context, project_lookup
 from ingressctl.cli.output.console import Printer
 from ingressctl.core.source.canary_edits import Request
 
@@ -104,9 +104,10 @@ def command(
     """
     arguments = tuple(words or ())
     component = flags.component or ""
-    lookup = _ServiceLookup(name, input_flags, reconcile_flags, provider_flags, base)
-    load = partial(lookup.load, for_status=action == "status", dry_run=flags.dry_run)
     with diagnostics.handle_errors(output_flags) as printer:
+        input_flags, base = project_lookup.fill_baseline(input_flags, base)
+        lookup = _ServiceLookup(name, input_flags, reconcile_flags, provider_flags, base)
+        load = partial(lookup.load, for_status=action == "status", dry_run=flags.dry_run)
         _check_usage(action, arguments, input_flags, flags)
         if action == "compare":
             raise typer.Exit(_compare(load, arguments, flags, compare_flags, base, printer))

@@ -50,6 +50,7 @@ def command(
       ingressctl describe httproute/model --against dump/
     """
     with diagnostics.handle_errors(output_flags) as printer:
+        printer.reports_readiness = True
         printer.folds_assumptions = output_format == "text" and exit_flags.fail_on != "info"
         targets.split(target)
         context = command_context.build_whole(

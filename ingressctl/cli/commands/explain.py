@@ -68,14 +68,6 @@ def command(
     considered, not only generated ones. Files are optional. For a code such as IC3501, the output
     is its cause, an example and the fix. For a page that a message cites, such as
     docs/guides/tls.md, it is that page of the manual.
-
-    With -d, a request that reaches an InferenceGraph is run through the router with stub
-    backends. The output shows each step's input and output, the skipped steps and the final
-    status. At the model host, the body selects the model.
-
-    With --send, the request goes to one address of the gateway, with its headers and body. It may
-    run inference and wake a model. No redirect is followed, and no proxy is used. A timeout, a
-    server error or an answer from a private host is a warning, so add --fail-on warning in scripts.
     """
     with diagnostics.handle_errors(output_flags) as printer:
         printer.folds_assumptions = output_format == "text" and exit_flags.fail_on != "info"

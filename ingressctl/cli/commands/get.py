@@ -110,6 +110,7 @@ def command(
       ingressctl get isvc/model -f model.yaml -o yaml --against none
     """
     with diagnostics.handle_errors(output_flags) as printer:
+        printer.reports_readiness = True
         if table.form != HTML:
             table_format.validate_format(table.form)
         elif kind != ROUTES:

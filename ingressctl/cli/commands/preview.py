@@ -84,10 +84,7 @@ def command(
       ingressctl preview -f model.yaml --set config-domain.data.example.org=
 
     Details:
-    Each service is listed with the changes to its routes, and then with its objects that change.
-    -o diff adds a unified diff of each object, -o traffic groups the effects on requests by kind,
-    and -o html draws them on a route map. Files are optional with --set, and in a repository with
-    an .ingressctl.yaml.
+    Files are optional with --set, and in a repository with an .ingressctl.yaml.
     """
     renderer = RENDERERS[output_format or ("human" if sys.stdout.isatty() else "diff")]
     with diagnostics.handle_errors(output_flags) as printer:

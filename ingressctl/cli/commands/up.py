@@ -16,8 +16,8 @@ from ingressctl.api.kserve.config import configmaps
 from ingressctl.api.records import replace
 from ingressctl.cli import diagnostics, options, up_options
 from ingressctl.cli.exit_status import CommandError, Problem
-from ingressctl.cli.inputs import assumptions, command_context, manifest_files
-from ingressctl.cli.output import console
+from ingressctl.cli.inputs import assumptions, command_context, manifest_files, project_lookup
+from ingressctl.cli.output import console, hints
 from ingressctl.cli.output.console import Printer
 from ingressctl.core import deferred
 from ingressctl.plan.routing import served_revisions
@@ -28,6 +28,7 @@ from ingressctl.proxy.local.up import InputProblem, InvalidInputError, UpOptions
 
 ENVOY = options.ProviderFlags(provider="envoy")
 EMPTY_BASE = options.BaselineFlags(against="none")
+LISTED_SHARED_FLAGS = ("--filename",)
 
 
 @options.command
@@ -70,15 +71,16 @@ def command(
 ) -> None:
     """Serve the routes in files with a local Envoy.
 
-    The files are watched, and changes apply immediately. Rollout plans do not run. Exits with 0
-    when stopped, and with 2 if the initial files cannot be served.
+    The files are watched, and changes apply immediately.
 
     Examples:
       ingressctl up -f model.yaml --stub
-      ingressctl up -f models/ -R --backend model-predictor.team-a=127.0.0.1:9000
       ingressctl up -f model.yaml --run 'model-predictor=python serve.py --port $PORT'
 
     Details:
+    Rollout plans do not run. Exits with 0 when stopped, and with 2 if the initial files cannot be
+    served.
+
     All route features are served. Those that the configured provider would not support are
     reported at startup. After an invalid change, the last valid routes stay active. In Knative
     mode, an edit of the model creates a revision. The Host header is matched case-insensitively,
@@ -94,12 +96,15 @@ def command(
                 "up always serves ingressctl's routes, which differ from those of KServe alone",
                 "omit --setup; explain --setup kserve shows where KServe sends a request",
             )
+        base = options.BaselineFlags(against=against)
+        input_flags, base = project_lookup.fill_baseline(input_flags, base)
+        printer.hint_flags = hints.collect(input_flags, reconcile_flags, ENVOY, EMPTY_BASE)
         deferred.load_all()
         loader = _Loader(input_flags, reconcile_flags, output_flags)
         run = UpRunner(
             UpOptions(
                 load=loader,
-                load_earlier=partial(loader.load_earlier, against) if against else None,
+                load_earlier=partial(loader.load_earlier, base) if base.against else None,
                 logs_requests=request_log and not (output_flags.quiet or dump),
                 paths=_list_watched_paths(input_flags),
                 recursive=input_flags.recursive,
@@ -129,9 +134,9 @@ class _Loader:
     def __call__(self) -> LoadedInput:
         return self._load(EMPTY_BASE)
 
-    def load_earlier(self, against: str) -> LoadedInput:
+    def load_earlier(self, base: options.BaselineFlags) -> LoadedInput:
         """Load the version of the files that a baseline has."""
-        loaded = self._load(options.BaselineFlags(against=against))
+        loaded = self._load(base)
         return replace(loaded, manifests=served_revisions.build_earlier_version(loaded.manifests))
 
     def _load(self, base: options.BaselineFlags) -> LoadedInput:

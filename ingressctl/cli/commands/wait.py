@@ -85,6 +85,7 @@ def command(
       ingressctl wait deploy/model-predictor --for condition=Available  # needs a kubeconfig
     """
     with diagnostics.handle_errors(output_flags) as printer:
+        printer.reports_readiness = True
         targets.split(target)
         condition = None if condition_text is None else _parse_condition(condition_text)
         seconds = cluster_reader.parse_duration(timeout, "--timeout") or 0.0

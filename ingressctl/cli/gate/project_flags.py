@@ -33,6 +33,8 @@ class Flags(Record):
 
 def apply(flags: Flags, printer: Printer) -> Flags:
     """Return the flags, with the project's in place of the defaults. Raises CommandError."""
+    inputs, base = project_lookup.fill_baseline(flags.input, flags.base)
+    flags = replace(flags, input=inputs, base=base)
     has_input = flags.input.has_files
     if has_input or _asks_for_cluster(flags):
         directory = project_lookup.find_directory(flags.input, flags.base.against)
@@ -68,7 +70,7 @@ def _asks_for_cluster(flags: Flags) -> bool:
     base = flags.base
     if base.against:
         return base.against == "cluster"
-    return bool(base.kubeconfig or base.context or base.cluster or flags.reconcile.set)
+    return base.names_cluster or bool(flags.reconcile.set)
 
 
 def _find_default_branch() -> str:

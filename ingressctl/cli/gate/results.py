@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from typing import Literal
 
 from ingressctl.api.records import replace
@@ -11,6 +12,7 @@ from ingressctl.cli.gate.project_flags import Flags
 from ingressctl.cli.inputs import git_base
 from ingressctl.cli.output import check_format, console, setup_line
 from ingressctl.cli.output.check_format import Report
+from ingressctl.cli.output.hints import HintFlags
 from ingressctl.core import findings as table
 from ingressctl.core.results.outcome import Finding
 from ingressctl.plan.checks import finding_report
@@ -74,6 +76,11 @@ def has_file_baseline(flags: Flags) -> bool:
     return flags.input.has_files and flags.base.against not in ("", "none", "cluster")
 
 
+def _is_change(reports: list[Report], flags: Flags) -> bool:
+    """Return whether there is a baseline. Without one, a token would stand for no reviewed edit."""
+    return has_file_baseline(flags) or any(report.has_baseline for report in reports)
+
+
 def print_reports(
     reports: list[Report],
     token: str,
@@ -85,16 +92,20 @@ def print_reports(
 ) -> None:
     """Print the findings of each environment. There are none if nothing was simulated."""
     if output_format == "json":
-        printer.print_json(check_format.to_json(reports, token))
+        printer.print_json(
+            check_format.to_json(reports, token if _is_change(reports, flags) else "")
+        )
         return
-    lines = []
+    lines: list[str] = []
+    printed_help: set[str] = set()
     if not reports:
         lines.append("0 introduced; the change cannot affect routing, so it was not simulated")
     for item in reports:
         # The old problems of a cluster are current ones, so they stay visible.
         is_severe = finding_report.has_level(item.comparison.unchanged, "warning")
         lists_old = show_all or (is_severe and not has_file_baseline(flags))
-        lines += check_format.format_report(item, printer.paint, lists_old=lists_old)
+        text = check_format.format_report(item, printer.paint, printed_help, lists_old=lists_old)
+        lines += _name_environment(text, item.environment, flags)
     if output_format == "github":
         against = flags.base.against
         prefix = ""  # of the file names in a Git baseline
@@ -105,14 +116,20 @@ def print_reports(
     printer.print_prose(lines)
 
 
+def _name_environment(lines: Iterable[str], environment: str, flags: Flags) -> Iterable[str]:
+    """Add --environment to the commands in the hints, if the files have several."""
+    if not (environment and flags.input.recursive):
+        return lines
+    return map(HintFlags(("--environment", environment)).complete, lines)
+
+
 def print_verdict(
     reports: list[Report], token: str, flags: Flags, printer: console.Printer, *, is_on_github: bool
 ) -> None:
     """Print how to accept the change, and then the verdict as the last line."""
     threshold = flags.exit.fail_on
-    if token and any(
-        finding_report.has_level(report.comparison.introduced, threshold) for report in reports
-    ):
+    introduced = (finding for report in reports for finding in report.comparison.introduced)
+    if token and _is_change(reports, flags) and finding_report.has_level(introduced, threshold):
         if flags.base.against.startswith(git_base.PREFIX):
             place = "a commit message" + (" or the pull request" if is_on_github else "")
             advice = f"If the change is intended, add this line to {place}:"

@@ -47,6 +47,7 @@ from ingressctl.cli.inputs.cluster_reader import BaseSnapshot
 from ingressctl.cli.inputs.controller_setup import Layer, ResolvedSetup
 from ingressctl.cli.inputs.loaded_manifests import LoadedManifests
 from ingressctl.cli.inputs.project_file import Project
+from ingressctl.cli.output import hints
 from ingressctl.cli.output.console import Printer, SilentPrinter
 from ingressctl.cluster.client.kubeconfig.paths import list_search_paths
 from ingressctl.core.deferred import DeferredModule
@@ -139,6 +140,7 @@ def build(
     files needs them `as_written`, with no kustomization applied. `command` is the name of one that
     sets `provider_flags` itself, and so uses ingressctl's routes in any set-up.
     """
+    input_flags, base = project_lookup.fill_baseline(input_flags, base)
     directory = project_lookup.find_directory(input_flags, base.against)
     project_lookup.report_unused(input_flags, directory, printer)
     project = project_lookup.load(
@@ -200,6 +202,7 @@ def build_each(
     from_flags = controller_setup.read_flags(reconcile_flags, provider_flags)
     from_flags = replace(from_flags, source=command or from_flags.source)
     from_project = project_lookup.to_layer(project)
+    printer.hint_flags = hints.collect(input_flags, reconcile_flags, provider_flags, base)
     setup = controller_setup.resolve(reconcile_flags, from_flags, from_project)
     cluster_reader.parse_duration(base.request_timeout)  # validate it even when offline
     files = input_files.read(
@@ -255,7 +258,8 @@ def build_each(
                 )
                 if compares and is_offline and not base.against:
                     printer.setup_line.assume(_NO_BASELINE)
-                _report_context(context, part.setup, printer)
+                _report_setup(context, part.setup, (from_flags, from_project), printer)
+                _report_assumptions(context, printer, is_served=bool(command))
                 reader, overlaid = context.read(context.overlay.snapshot), context.overlay
                 if command:
                     assumptions.report_served_routes(
@@ -621,16 +625,26 @@ def add_cluster_objects(
     )
 
 
-def _report_context(context: CommandContext, setup: ResolvedSetup, printer: Printer) -> None:
-    """State the set-up, and what is assumed of configuration and readiness. Raises CommandError."""
+def _report_setup(
+    context: CommandContext, setup: ResolvedSetup, stated: Iterable[Layer], printer: Printer
+) -> None:
+    """State the set-up, and report a missing configuration. Raises CommandError."""
     overlaid, settings = context.overlay, context.settings
     reconcile_flags, provider_flags = setup.reconcile_flags, setup.provider_flags
     if context.on_cluster or any(map(overlaid.snapshot.has_any, setup_detection.KSERVE_KINDS)):
-        controller_setup.report(setup, printer)
+        controller_setup.report(setup, {layer.source for layer in stated}, printer)
+        printer.setup_line.is_detected |= context.on_cluster
     if not context.uses_defaults:
         is_forbidden = CONFIG_MAP in context.forbidden
         check_config_map(overlaid, settings, reconcile_flags, printer, is_forbidden=is_forbidden)
     report_unused_templates(overlaid, settings, provider_flags, printer)
+
+
+def _report_assumptions(context: CommandContext, printer: Printer, *, is_served: bool) -> None:
+    """State what is assumed of a cluster. Routes that are served locally need none."""
+    overlaid, settings = context.overlay, context.settings
+    if is_served:
+        return
     if context.uses_defaults:  # offline, a missing ConfigMap is normal
         printer.setup_line.assume("KServe's defaults")
     elif not _is_config_missing(overlaid, settings):
@@ -638,7 +652,7 @@ def _report_context(context: CommandContext, setup: ResolvedSetup, printer: Prin
     if not context.on_cluster:
         assumptions.report_writers(overlaid, printer)
     if any(ref.group_kind == kinds.INFERENCE_SERVICE for ref in settings.fresh):
-        printer.setup_line.assume("ready workloads")
+        printer.setup_line.assume("ready workloads", is_routine=not printer.reports_readiness)
 
 
 def _build_no_input_error(base: options.BaselineFlags) -> CommandError:

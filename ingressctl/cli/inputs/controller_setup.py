@@ -83,6 +83,8 @@ class ResolvedSetup(Record):
     release: FoundRelease = kserve_release.ASSUMED
     candidates: tuple[str, ...] = ()
     """If no layer says who runs the services, the values of --setup that the cluster may have."""
+    has_evidence: bool = False
+    """Whether the objects, or a stated release, also say who runs the services."""
 
     @property
     def role(self) -> str:
@@ -155,11 +157,13 @@ def resolve(
         expanded = _expand_setup(layer)
         values.update(expanded)
         sources.update(dict.fromkeys(expanded, layer.source))
+    has_evidence = bool(kserve_installer)
     if version := values.get("kserve_release"):
         release = FoundRelease(version.removeprefix("v"), sources["kserve_release"])
         kserve_installer = release.source
     if kserve_installer:
         implied = _imply_kserve(values)
+        has_evidence = has_evidence or bool(implied)
         values.update(implied)
         sources.update(dict.fromkeys(implied, kserve_installer))
     release = release or kserve_release.ASSUMED
@@ -177,7 +181,9 @@ def resolve(
     ordered = dict.fromkeys((*(layer.source for layer in layers), kserve_installer))
     names = tuple(source for source in ordered if source in deciding)
     candidates = _list_candidates(values)
-    return ResolvedSetup(reconcile, provider, settings, providers, names, release, candidates)
+    return ResolvedSetup(
+        reconcile, provider, settings, providers, names, release, candidates, has_evidence
+    )
 
 
 def _list_candidates(values: Mapping[str, Any]) -> tuple[str, ...]:
@@ -253,11 +259,17 @@ def report_baseline(before: ResolvedSetup, after: ResolvedSetup, printer: Printe
         printer.setup_line.add(f"before the change: {', '.join(parts)}")
 
 
-def report(setup: ResolvedSetup, printer: Printer) -> None:
-    """Put the set-up, KServe's release and their sources in the set-up line."""
+def report(setup: ResolvedSetup, stated: Container[str], printer: Printer) -> None:
+    """Put the set-up, KServe's release and their sources in the set-up line.
+
+    `stated` has the sources that the user wrote. Their settings are repeated only where the
+    objects may say otherwise.
+    """
     source = f"from {' and '.join(setup.sources)}" if setup.sources else "the default; see --setup"
     line = printer.setup_line
     line.setup = f"{_describe_role(setup)} ({source})"
+    line.is_detected = setup.has_evidence
+    line.shows_workloads = "workloads" in setup.settings.write
     if not setup.settings.controller.workloads.varies_by_release:
         return
     release = _describe_release(setup.release, setup.sources)
@@ -265,6 +277,7 @@ def report(setup: ResolvedSetup, printer: Printer) -> None:
         line.assume(release)
     else:
         line.setup += f"; {release}"
+        line.is_detected |= setup.release.source not in stated or _is_newer(setup.release)
     if releases.is_too_old(setup.release.version):
         printer.warn(
             f"warning: KServe {setup.release.version} is not checked; the prediction is that "
@@ -272,11 +285,16 @@ def report(setup: ResolvedSetup, printer: Printer) -> None:
         )
 
 
+def _is_newer(release: FoundRelease) -> bool:
+    """Return whether a release is later than all that are modeled."""
+    return release.version != releases.find(release.version).name == releases.DEVELOPMENT
+
+
 def _describe_release(release: FoundRelease, printed: Container[str]) -> str:
     text = f"KServe {release.version}"
     if not release.source:
         return f"{text} (see --kserve-release)"
-    if release.version != releases.find(release.version).name == releases.DEVELOPMENT:
+    if _is_newer(release):
         text += f", assumed to act like {releases.DEVELOPMENT}"
     return text if release.source in printed else f"{text} (from {release.source})"
 

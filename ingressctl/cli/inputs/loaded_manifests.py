@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os.path
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
 
@@ -9,6 +10,7 @@ from ingressctl.api.formats.messages.spelling import format_list
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.cli.exit_status import Problem
+from ingressctl.cli.inputs import project_file
 from ingressctl.core.results.outcome import Finding, Origin
 from ingressctl.finding_codes import codes
 from ingressctl.plan.manifests import folder_filter, helm_releases, kserve_chart, loader
@@ -192,17 +194,22 @@ class LoadedManifests:
 
     def report_skipped(self) -> Iterator[Diagnostic]:
         """Yield one notice for each sort of skipped file."""
-        if names := list(self.skipped):
+        ranks = {name: rank for name, rank in self.skipped.items() if not _is_project_file(name)}
+        if names := list(ranks):
             count = f"{len(names)} files that are not manifests"
             count = count if names[1:] else "1 file that is not a manifest"
             has_kustomization = any(name.endswith(folder_filter.KUSTOMIZATIONS) for name in names)
             remedy = "use -R or -k to build a kustomization" if has_kustomization else ""
-            text = f"skipped {count}: {_format_files(self.skipped)}"
-            is_routine = not remedy and relevance.MODEL_RANK not in self.skipped.values()
+            text = f"skipped {count}: {_format_files(ranks)}"
+            is_routine = not remedy and relevance.MODEL_RANK not in ranks.values()
             yield Diagnostic(text, remedy, Origin("inputs"), is_routine=is_routine)
         if self.unlisted:
             text = f"skipped what no kustomization lists: {_format_files(self.unlisted)}"
             yield Diagnostic(text, "add it to resources, or pass it with -f", Origin("inputs"))
+
+
+def _is_project_file(name: str) -> bool:
+    return os.path.basename(name) == project_file.NAME
 
 
 def _format_files(ranks: Mapping[str, int]) -> str:

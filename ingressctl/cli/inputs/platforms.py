@@ -131,7 +131,8 @@ class Resolver(Record):
                 settings = controllers.adopt_run_flags(settings, controller)
             if not self._previews_network_layer(setup, controller):
                 settings = replace(settings, ingress_classes=controller.ingress_classes)
-        return replace(setup, settings=settings)
+        has_evidence = setup.has_evidence or bool(platform.evidence)
+        return replace(setup, settings=settings, has_evidence=has_evidence)
 
     def _previews_network_layer(
         self, setup: ResolvedSetup, controller: InstalledController

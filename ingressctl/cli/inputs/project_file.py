@@ -18,6 +18,7 @@ NAME = ".ingressctl.yaml"
 MAX_BYTES = 1 << 20
 
 _TYPES: Mapping[str, Any] = {
+    "against": str,
     "controller": {
         "beside": str,
         "cluster-domain": str,
@@ -60,6 +61,8 @@ class Project(Record):
     roots: tuple[str, ...] = ()
     ignore: tuple[str, ...] = ()
     enable_helm: bool = False
+    against: str = ""
+    """The file or folder that stands for the cluster, if the project is used without one."""
 
 
 def parse(data: bytes, name: str) -> Project:
@@ -96,6 +99,7 @@ def parse(data: bytes, name: str) -> Project:
         tuple(content.get("roots") or ()),
         tuple(content.get("ignore") or ()),
         content.get("enable-helm") is True,
+        content.get("against") or "",
     )
 
 
@@ -121,10 +125,13 @@ def _check_types(value: Any, expected: Any, path: _Path) -> Iterator[_Mistake]:
 
 
 def _check_entries(content: Mapping[str, Any]) -> Iterator[_Mistake]:
-    for index, root in enumerate(content.get("roots") or ()):
-        if os.path.isabs(root) or os.path.normpath(root).split("/")[0] == "..":
-            cause = f"{root!r} is outside the repository"
-            yield _Mistake(("roots", index), cause, "use a path relative to this file")
+    roots = enumerate(content.get("roots") or ())
+    paths: dict[_Path, str] = {("roots", index): root for index, root in roots}
+    paths["against",] = content.get("against") or ""
+    for field, path in paths.items():
+        if os.path.isabs(path) or os.path.normpath(path).split("/")[0] == "..":
+            cause = f"{path!r} is outside the repository"
+            yield _Mistake(field, cause, "use a path relative to this file")
     for index, text in enumerate(content.get("ignore") or ()):
         try:
             finding_report.parse_ignore(text)

@@ -1,7 +1,7 @@
 """Find the project file that applies to a command.
 
 With a baseline of files, the baseline's version applies, so that a change cannot loosen its own
-check. For the same reason the file cannot name the baseline.
+check. For the same reason, a commit can set the key `against` only once it is merged.
 """
 
 from __future__ import annotations
@@ -12,12 +12,12 @@ from pathlib import Path, PurePosixPath
 from ingressctl.api.records import replace
 from ingressctl.cli import options
 from ingressctl.cli.exit_status import CommandError
-from ingressctl.cli.inputs import controller_setup, git_base, project_file
+from ingressctl.cli.inputs import controller_setup, git_base, git_repository, project_file
 from ingressctl.cli.inputs.controller_setup import Layer
 from ingressctl.cli.inputs.git_repository import Commit, Entry
 from ingressctl.cli.inputs.project_file import NAME, Project
 from ingressctl.cli.inputs.repository import trees
-from ingressctl.cli.output.console import Printer
+from ingressctl.cli.output.console import Printer, SilentPrinter
 
 
 def find_directory(inputs: options.InputFlags, against: str) -> str:
@@ -26,7 +26,7 @@ def find_directory(inputs: options.InputFlags, against: str) -> str:
     With a commit as the baseline, the commit's files decide, so that a change cannot select other
     settings by adding or deleting one. Without any file, return the root of the repository.
     """
-    first_input = next(iter(inputs.filename), inputs.kustomize) or "."
+    first_input = _get_first_input(inputs)
     path = os.path.abspath(first_input)
     if _is_copy_of_project(first_input, against):
         return path
@@ -58,6 +58,57 @@ def is_committed(directory: str, ref: str) -> bool:
     """Return whether a commit has a project file in a folder. Raises CommandError."""
     commit = Commit.resolve(ref, Path(trees.find_git_root(directory)))
     return _find_entry(commit, directory) is not None
+
+
+def fill_baseline(
+    inputs: options.InputFlags, base: options.BaselineFlags
+) -> tuple[options.InputFlags, options.BaselineFlags]:
+    """Return the flags with the baseline that the project names. Raises CommandError.
+
+    Without -f or -k, the input is then the project's folder. Flags that select a baseline or a
+    cluster take precedence.
+    """
+    if base.against or base.names_cluster:
+        return inputs, base
+    directory = find_directory(inputs, "")
+    project = _read_file(os.path.join(directory, NAME), has_templates=True)
+    if not (project and project.against):
+        return inputs, base
+    path = os.path.normpath(os.path.join(directory, project.against))
+    if _is_in_other_folder(inputs, directory, path) or _is_unmerged(project.against, directory):
+        return inputs, base
+    if not os.path.exists(path):
+        cause = f"{project.against!r} does not exist"
+        raise CommandError.of(cause, "name a file or a folder", f"{NAME}: against")
+    against = os.path.relpath(path)
+    if against in ("none", "cluster") or against.startswith(git_base.PREFIX):
+        against = f"./{against}"
+    if not inputs.has_files:
+        inputs = replace(inputs, filename=[os.path.relpath(directory)])
+    return inputs, replace(base, against=against)
+
+
+def _is_in_other_folder(inputs: options.InputFlags, directory: str, baseline: str) -> bool:
+    """Return whether the first input is in a subfolder that the baseline does not describe."""
+    path = Path(os.path.abspath(_get_first_input(inputs)))
+    folder = path if path.is_dir() else path.parent
+    return folder != Path(directory) and not folder.is_relative_to(baseline)
+
+
+def _get_first_input(inputs: options.InputFlags) -> str:
+    return next(iter(inputs.filename), inputs.kustomize) or "."
+
+
+def _is_unmerged(against: str, directory: str) -> bool:
+    """Return whether the project file is committed, but the default branch lacks this baseline."""
+    root = trees.find_git_root(directory)
+    if not (root and git_repository.has_commits(Path(root)) and is_committed(directory, "HEAD")):
+        return False
+    ref = git_repository.find_base(Path(root))
+    if not ref:
+        return True
+    merged = _read_baseline(git_base.PREFIX + ref, directory, SilentPrinter(), has_templates=True)
+    return merged is None or merged.against != against
 
 
 def report_unused(inputs: options.InputFlags, directory: str, printer: Printer) -> None:
@@ -198,4 +249,5 @@ def _require_roots(project: Project, directory: str) -> None:
 def _strip_unsafe_settings(project: Project) -> Project:
     """Keep the settings of an unreviewed file that cannot hide a finding, or run or fetch code."""
     omitted = ("templates", "provider") if project.controller.get("templates") else ()
-    return Project({key: value for key, value in project.controller.items() if key not in omitted})
+    controller = {key: value for key, value in project.controller.items() if key not in omitted}
+    return Project(controller, against=project.against)  # only `fill_baseline` applies that

@@ -65,8 +65,13 @@ def to_json(reports: Sequence[Report], token: str) -> dict[str, Any]:
     return merged | ({"token": token} if token else {})
 
 
-def format_report(report: Report, paint: console.Colorizer, *, lists_old: bool) -> Iterator[str]:
-    """Yield the findings of one environment, and then their counts."""
+def format_report(
+    report: Report, paint: console.Colorizer, printed_help: set[str], *, lists_old: bool
+) -> Iterator[str]:
+    """Yield the findings of one environment, and then their counts.
+
+    `printed_help` collects the help lines, so that no environment repeats one.
+    """
     if report.environment:
         yield f"Environment {report.environment}"
     if not report.is_simulated:
@@ -74,11 +79,12 @@ def format_report(report: Report, paint: console.Colorizer, *, lists_old: bool) 
         return
     groups = report.group()
     for name, found in groups.items():
+        lines = console.format_findings(found, paint, printed_help)
         if name == "findings":
-            yield from console.format_findings(found, paint)
+            yield from lines
         elif found and (name != "unchanged" or lists_old):
             yield paint("bold", f"{_TITLES[name]}:")
-            yield from (f"  {line}" for line in console.format_findings(found, paint))
+            yield from (f"  {line}" for line in lines)
     is_partial = verdict.has_unchecked_changes(report.comparison.introduced)
     counts = ", ".join(_format_count(name, found) for name, found in groups.items())
     yield counts + ("; some changes are not checked" if is_partial else "")
@@ -91,15 +97,16 @@ def format_verdict(
     failing = [
         item for item in reports if finding_report.has_level(item.comparison.introduced, threshold)
     ]
+    is_compared = any(item.has_baseline for item in reports) or not reports
+    subject = f"{'new ' if is_compared else ''}{_FAILURES[threshold]}"
     if failing:
         found = tuple(finding for item in failing for finding in item.comparison.introduced)
         names = ", ".join(item.environment for item in failing if item.environment)
         where = f" in {names} ({len(failing)} of {len(reports)} environments)" if names else ""
         harmful = sorted({item.code for item in found if table.is_harmful(item)})
         cause = f"; caused by {', '.join(harmful)}" if threshold == "harm" else ""
-        return f"{paint('red', 'Failed:')} {_format_totals(found)}{where}{cause}"
-    is_compared = any(item.has_baseline for item in reports) or not reports
-    text = f"no {'new ' if is_compared else ''}{_FAILURES[threshold]}"
+        return f"{paint('red', 'Failed:')} {subject}{where}{cause}"
+    text = f"no {subject}"
     if reports[1:]:
         text += f" in {len(reports)} environments"
     accepted = finding_report.group_findings(item for report in reports for item in report.accepted)

@@ -17,7 +17,8 @@ from ingressctl.api.formats.messages.spelling import format_list
 from ingressctl.api.records import Record
 from ingressctl.cli.exit_status import Problem
 from ingressctl.cli.options import OutputFlags, Threshold
-from ingressctl.cli.output import finding_groups, layout
+from ingressctl.cli.output import finding_groups, hints, layout
+from ingressctl.cli.output.hints import HintFlags
 from ingressctl.cli.output.setup_line import SetupLine, drop_assumptions
 from ingressctl.core import findings as table
 from ingressctl.core.compat import differences
@@ -47,7 +48,12 @@ def sanitize(text: str) -> str:
 
 
 def wrap_line(line: str, width: int, hanging: int = 4) -> list[str]:
-    """Break a line between words, and indent the rest. Colors take no room."""
+    """Break a line between words, and indent the rest. Colors take no room.
+
+    A hint with a command stays whole, because a copy of the broken line would not run.
+    """
+    if hints.has_command(line):
+        return [line]
     plain = _COLOR_CODE.sub("", line)
     indent = " " * (len(plain) - len(plain.lstrip(" ")) + hanging)
     first, *rest = layout.wrap(plain, width, indent) or [""]
@@ -94,12 +100,15 @@ class Printer:
         self._deferred: list[str] | None = None
         self.omitted_notices: set[str] | None = None
         """The texts of the notices that are only counted, or None if all are printed."""
-        self._lists_all = False
+        self._shows_all = False
         self._summarized_level = 0
+        self.hint_flags = HintFlags()
         self.setup_line = SetupLine()
         self.folds_assumptions = False
         """Whether each set-up line waits for the findings that `fold_assumptions` adds to it."""
         self._held_setups: list[SetupLine] = []
+        self.reports_readiness = False
+        """Whether readiness is the command's answer, so that it must say if that is assumed."""
         self.wraps_setup = False
         """Whether the set-up line is wrapped, because the rest of the output is."""
         self.is_brief = False
@@ -124,7 +133,7 @@ class Printer:
     @contextmanager
     def count_unrelated_notices(self, *, show_all: bool) -> Iterator[None]:
         """Let the block omit the notices about unchanged files, and count them at its end."""
-        self.omitted_notices, self._lists_all = None if show_all else set(), show_all
+        self.omitted_notices, self._shows_all = None if show_all else set(), show_all
         try:
             yield
         finally:
@@ -156,7 +165,8 @@ class Printer:
             self._print_setup_line(self._held_setups.pop(0))
 
     def _print_setup_line(self, setup: SetupLine) -> None:
-        if not (text := setup.format(is_short=self.is_brief and sys.stderr.isatty())):
+        is_short = self.is_brief and sys.stderr.isatty()
+        if not (text := setup.format(is_short=is_short, shows_all=self._shows_all)):
             return
         width = layout.get_width(sys.stderr) if self.wraps_setup else sys.maxsize
         for line in layout.wrap(f"notice: {text}", width):
@@ -168,16 +178,20 @@ class Printer:
 
     def print_lines(self, lines: Iterable[str]) -> None:
         """Print lines to stdout. A line break inside one of them is escaped."""
+        self._write_lines(map(self.hint_flags.complete, lines))
+
+    def _write_lines(self, lines: Iterable[str]) -> None:
         text = terminal_text.join_lines(list(lines)).replace(_COLOR_MARKER, "\x1b[")
         if text:
             sys.stdout.write(f"{text}\n")
 
     def print_prose(self, lines: Iterable[str]) -> None:
         """Print lines to stdout, wrapped on a terminal. Logs and scripts get them whole."""
+        lines = map(self.hint_flags.complete, lines)
         if sys.stdout.isatty():
             width = layout.get_width(sys.stdout)
             lines = [part for line in lines for part in wrap_line(line, width)]
-        self.print_lines(lines)
+        self._write_lines(lines)
 
     def print_raw(self, text: str) -> None:
         """Write text to stdout unchanged. The caller must have escaped any input in it."""
@@ -207,11 +221,11 @@ class Printer:
             self._printed.add(text)
         if not self.quiet:
             write = sys.stderr.write if self._deferred is None else self._deferred.append
-            write(_format_message(text))
+            write(_format_message(self.hint_flags.complete(text)))
 
     def warn(self, text: str) -> None:
         """Print a line to stderr, even with -q."""
-        sys.stderr.write(_format_message(text))
+        sys.stderr.write(_format_message(self.hint_flags.complete(text)))
 
     def print_denial(
         self, text: str, *, is_warning: bool = False, is_summary: bool = False
@@ -235,12 +249,12 @@ class Printer:
             notes = tuple(note for note in notes if not note.is_routine)
         notes = tuple(note for note in notes if note.topic not in self._printed_topics)
         self._printed_topics.update(note.topic for note in notes if note.topic)
-        for line in _group_notices(notes, lists_all=self._lists_all):
+        for line in _group_notices(notes, lists_all=self._shows_all):
             self.info(f"{self.paint_stderr('cyan', 'notice:')} {line}")
 
     def print_warnings(self, notes: Iterable[Diagnostic]) -> None:
         """Print warnings about the inputs, even with -q."""
-        for line in _group_notices(notes, lists_all=self._lists_all):
+        for line in _group_notices(notes, lists_all=self._shows_all):
             self.warn(f"warning: {line}")
 
     def print_error(self, problem: Problem) -> None:
@@ -268,9 +282,10 @@ class Printer:
             or finding_report.has_level((item,), threshold)
         )
         if is_condensed or sys.stderr.isatty():
-            lines = format_condensed(visible, self.paint_stderr, layout.get_width(sys.stderr))
+            width = layout.get_width(sys.stderr)
+            lines = format_condensed(visible, self.paint_stderr, width, self.hint_flags)
         else:
-            lines = format_findings(visible, self.paint_stderr)
+            lines = map(self.hint_flags.complete, format_findings(visible, self.paint_stderr))
         sys.stdout.flush()  # the two streams may share a pipe
         sys.stderr.writelines(f"{sanitize(line)}\n" for line in lines)
 
@@ -356,25 +371,40 @@ def wrap_in_list(objects: Iterable[Mapping[str, Any]]) -> dict[str, Any]:
     return {"apiVersion": "v1", "kind": "List", "items": list(objects)}
 
 
-def format_findings(findings: Iterable[Finding], paint: Colorizer) -> Iterator[str]:
-    """Format each distinct finding once, followed by the other objects it applies to."""
+def format_findings(
+    findings: Iterable[Finding], paint: Colorizer, printed_help: set[str] | None = None
+) -> Iterator[str]:
+    """Format each distinct finding once, followed by the other objects it applies to.
+
+    A help line follows only the first finding that has it. `printed_help` carries those lines from
+    one call to the next.
+    """
+    printed_help = set() if printed_help is None else printed_help
     for group in finding_report.group_findings(findings):
-        yield from format_finding(group.finding, paint)
-        yield from _format_others(group)
+        yield from _format_group(group, paint, printed_help)
 
 
-def format_condensed(findings: Iterable[Finding], paint: Colorizer, width: int) -> Iterator[str]:
+def format_condensed(
+    findings: Iterable[Finding], paint: Colorizer, width: int, hint_flags: HintFlags
+) -> Iterator[str]:
     """Format similar findings as one, most severe first, and wrap them between words."""
+    printed_help: set[str] = set()
     for group in finding_groups.condense(findings):
-        text, *details = format_finding(group.finding, paint)
+        text, *details = _format_group(group, paint, printed_help)
         yield from wrap_line(text, width)
-        for line in (*details, *_format_others(group)):
-            yield from wrap_line(line, width, hanging=2)
+        for line in details:
+            yield from wrap_line(hint_flags.complete(line), width, hanging=2)
 
 
-def _format_others(group: finding_report.FindingGroup) -> Iterator[str]:
+def _format_group(
+    group: finding_report.FindingGroup, paint: Colorizer, printed_help: set[str]
+) -> list[str]:
+    text, *help_lines = format_finding(group.finding, paint)
+    lines = [text, *(line for line in help_lines if line not in printed_help)]
+    printed_help.update(help_lines)
     if group.others:
-        yield f"  also: {format_list(group.others, MAX_LISTED_OBJECTS)}"
+        lines.append(f"  also: {format_list(group.others, MAX_LISTED_OBJECTS)}")
+    return lines
 
 
 def format_finding(finding: Finding, paint: Colorizer) -> Iterable[str]:

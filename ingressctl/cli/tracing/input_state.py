@@ -80,7 +80,8 @@ def skip_other_invalid_objects(
     others = {ref for ref in invalid if not may_affect_request(ref)}
     if others:
         names = ", ".join(map(str, sorted(others)))
-        printer.warn(f"warning: skipped the invalid {names}; run check for details")
+        printer.warn(f"warning: skipped the invalid {names}")
+        printer.warn("  help: run ingressctl check for details")
     return replace(
         state,
         rejections=tuple(item for item in state.rejections if others.isdisjoint(item.refs[:1])),

@@ -41,6 +41,8 @@ def find(
 
 def is_notable(finding: Finding) -> bool:
     """Return whether a finding is a problem, or a note on a field that the user can edit."""
+    if finding.code == codes.KNATIVE_SPLIT_CHANGES:  # it only restates the split that is shown
+        return False
     return findings.is_warning_or_error(finding) or bool(finding.path)
 
 

@@ -120,7 +120,8 @@ def _suggest_hosts(host: str, served_hosts: Set[str]) -> Iterator[str]:
         yield f"similar hosts: {', '.join(similar)}"
     elif served_hosts:
         count = f"{len(served_hosts)} host{'s are' if len(served_hosts) > 1 else ' is'}"
-        yield f"{count} served, but none is similar; run ingressctl get routes to list them"
+        yield f"{count} served, but none is similar"
+        yield "help: run ingressctl get routes -A to list them"
 
 
 def _explain_denied_host(request: Request, simulation: engine.Simulation) -> Iterator[str]:

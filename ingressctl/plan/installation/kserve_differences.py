@@ -69,6 +69,13 @@ def _iter_names(obj: Raw, before: Raw | None, reader: Reader) -> Iterator[str]:
     for component in OPTIONAL_COMPONENTS:
         if get_mapping(before, "spec", component) and not spec.get(component):
             yield f"a removed {component}"
+    if _has_canary(get_mapping(before, "spec")) and not _has_canary(spec):
+        yield "the end of a canary"
+
+
+def _has_canary(spec: Raw) -> bool:
+    components = (get_mapping(spec, name) for name in ("predictor", *OPTIONAL_COMPONENTS))
+    return bool(spec.get("canary")) or any("canaryTrafficPercent" in item for item in components)
 
 
 def _is_local(obj: Raw, label: str) -> bool:

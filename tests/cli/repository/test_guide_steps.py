@@ -12,6 +12,7 @@ from ingressctl.api.kserve.config.configmaps import KSERVE_DEFAULTS
 from tests import tiers
 from tests.cli.cli_runner import run
 from tests.cli.repository.files import ALL, commit, obj, write
+from tests.envoy import tag_guide
 
 GUIDES = Path(__file__).parents[3] / "docs/guides"
 FILE = "iris.yaml"
@@ -44,7 +45,7 @@ class Branch:
             key: json.dumps(value)
             for key, value in (KSERVE_DEFAULTS | {"ingress": ingress}).items()
         }
-        service = read_block("tag-routing.md", "kind: InferenceService")
+        service = yaml.safe_load(tag_guide.FIRST)
         service["metadata"]["annotations"] = {"serving.kserve.io/deploymentMode": mode}
         write({".ingressctl.yaml": {"controller": controller}, FILE: service})
         if setup != "ingressctl":  # its chart writes the ConfigMap
@@ -80,12 +81,12 @@ class Branch:
         assert result.code == 0, result.err
         self.merge()
 
-    def add_canary(self, guide="canaries.md"):
+    def add_canary(self, *, has_traffic=True):
         if self.mode == "Knative":
-            self.set_model(2, canaryTrafficPercent=10 if guide == "canaries.md" else 0)
+            self.set_model(2, canaryTrafficPercent=10 if has_traffic else 0)
         else:
-            block = read_block(guide, "trafficPercent")
-            self.patch(spec={"canary": block.get("spec", block)["canary"]})
+            (canary,) = read_block("canaries.md", "trafficPercent")["spec"]["canary"]
+            self.patch(spec={"canary": [canary if has_traffic else canary | {"trafficPercent": 0}]})
 
     def promote(self):
         """Where KServe manages Standard-mode pods, a promotion takes two edits."""
@@ -143,7 +144,7 @@ def test_a_tagged_canary_is_promoted(mode, setup, provider, has_transformer):
     branch.annotate(read_block("tag-routing.md", "enable-tag-routing"))
     if has_transformer and setup != "kserve":
         branch.patch(spec=read_block("tag-routing.md", "PROPAGATE_HEADERS"))
-    branch.add_canary("tag-routing.md")
+    branch.add_canary(has_traffic=False)
     branch.run_canary("set", "20")
     branch.promote()
 
@@ -157,7 +158,7 @@ def edit_plan(branch, **fields):
 def test_a_plan_rolls_out_a_model_and_is_skipped_for_a_fix(mode, setup, provider):
     branch = Branch(mode, setup, provider)
     example = read_block("rollouts.md", "kind: InferenceService")
-    rows = (GUIDES.parents[1] / "examples/requests.jsonl").read_text()
+    rows = (GUIDES.parents[1] / "examples/iris/requests.jsonl").read_text()
     requests = obj("v1", "ConfigMap", "iris-requests", "demo", data={"requests.jsonl": rows})
     branch.add("requests.yaml", requests)
     branch.annotate(example["metadata"]["annotations"] | branch.service["metadata"]["annotations"])

@@ -23,7 +23,7 @@ from tests.envoy.models.host import CHAT, serve
 from tests.model_manifests import service
 from tests.prometheus import running_prometheus
 
-EXAMPLE = Path(__file__).parents[3] / "examples/language-models.yaml"
+EXAMPLE = Path(__file__).parents[3] / "examples/controller/language-models.yaml"
 
 
 async def test_usage_is_logged_and_counted_for_responses_and_streams(tmp_path, monkeypatch):

@@ -45,7 +45,8 @@ def test_the_nearest_served_hosts_are_named() -> None:
         ("similar hosts: iris-team-a.example.com, iris-predictor-team-a.example.com"),
     )
     assert hints("nowhere.test", *objects) == (
-        "4 hosts are served, but none is similar; run ingressctl get routes to list them",
+        "4 hosts are served, but none is similar",
+        "help: run ingressctl get routes -A to list them",
     )
     assert hints("nowhere.test") == ()
 

@@ -1,4 +1,4 @@
-# demo/standard.yaml with the blue canary raised from 20% to 50%.
+# ../demo/standard.yaml with the blue canary raised from 20% to 50%.
 apiVersion: serving.kserve.io/v1beta1
 kind: InferenceService
 metadata:

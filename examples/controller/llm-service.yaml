@@ -1,4 +1,5 @@
 # A model with one adapter behind a private Gateway, published at the model host with API keys.
+# cluster-config.yaml has that Gateway.
 apiVersion: serving.kserve.io/v1alpha2
 kind: LLMInferenceService
 metadata:
@@ -19,18 +20,6 @@ spec:
       refs: [{name: inner}]
     route: {}
     scheduler: {}
----
-apiVersion: gateway.networking.k8s.io/v1
-kind: Gateway
-metadata:
-  name: inner
-  namespace: lab
-  annotations:
-    networking.istio.io/service-type: ClusterIP
-spec:
-  gatewayClassName: istio
-  listeners:
-    - {name: http, port: 80, protocol: HTTP}
 ---
 apiVersion: networking.istio.io/v1
 kind: DestinationRule

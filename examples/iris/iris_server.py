@@ -29,7 +29,7 @@ class Handler(BaseHTTPRequestHandler):
             self._respond({"predictions": species})
 
     def _respond(self, body: object, status: int = 200) -> None:
-        data = json.dumps(body).encode()
+        data = json.dumps(body).encode() + b"\n"
         self.send_response_only(status)
         self.send_header("Content-Length", str(len(data)))
         self.end_headers()

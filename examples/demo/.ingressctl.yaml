@@ -1,0 +1,4 @@
+# KServe alone would send the Standard-mode canaries no traffic.
+controller:
+  setup: routes
+against: configuration.yaml

@@ -107,12 +107,15 @@ def write_change(folder, shape, size):
     return [command, "-f", str(new), "--against", str(old), *output]
 
 
-def write_environments(folder, count, edited, models):
+def write_environments(folder, count, edited, models, edited_models=None):
     """Write two versions of a repository, and return the command that compares them."""
     old, new = folder / "old", folder / f"new-{edited}"
+    limit = models if edited_models is None else edited_models
     for root, changed in ((old, 0), (new, edited)):
         for number in range(count):
             objects = build_platform(ingressDomain=f"e{number}.example.com")
-            objects += (build_model(f"m{i}", 1 + (number < changed)) for i in range(models))
+            objects += (
+                build_model(f"m{i}", 1 + (number < changed and i < limit)) for i in range(models)
+            )
             write(root / f"envs/e{number}/all.yaml", objects)
     return ["check", "-f", str(new), "-R", "--against", str(old)]

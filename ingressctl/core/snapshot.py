@@ -131,6 +131,10 @@ class Snapshot:
     def __len__(self) -> int:
         return len(self._objects)
 
+    def items(self) -> Iterable[tuple[Ref, Raw]]:
+        """Return each object with its Ref."""
+        return self._objects.items()
+
     def list(
         self,
         kind: Kind,
@@ -190,7 +194,7 @@ class Snapshot:
             merged.pop(ref, None)
         merged.update(written)
         index = self._index and self._index.with_changes(
-            self._objects, written=written.values(), deleted=deleted - written.keys()
+            self._objects, written=written, deleted=deleted - written.keys()
         )
         result = Snapshot(merged, index)
         result.previous = self.previous
@@ -574,7 +578,7 @@ class ObjectIndex:
         self,
         before: Mapping[Ref, Raw],
         *,
-        written: Iterable[Raw],
+        written: Mapping[Ref, Raw],
         deleted: Iterable[Ref],
     ) -> ObjectIndex:
         """Return the index that results from applying writes and deletions to `before`."""
@@ -582,8 +586,7 @@ class ObjectIndex:
         for ref in deleted:
             if ref in before:
                 change.remove(ref, _get_controller_key(ref, before[ref]))
-        for obj in written:
-            ref = ref_of(obj)
+        for ref, obj in written.items():
             stored, controller = before.get(ref), _get_controller_key(ref, obj)
             if stored is not None:
                 if _get_controller_key(ref, stored) == controller:

@@ -94,9 +94,13 @@ def test_a_shared_host_or_a_long_diff_costs_no_more_per_item_when_it_grows(tmp_p
     assert large - idle < 4.5 * (small - idle)
 
 
-def test_an_unchanged_environment_is_not_simulated(tmp_path):
-    arguments = large_inputs.write_environments(tmp_path, count=3, edited=1, models=1)
+@pytest.mark.parametrize("command", ["check", "preview"])
+def test_an_unchanged_environment_is_not_simulated(command, tmp_path):
+    arguments = [
+        command,
+        *large_inputs.write_environments(tmp_path, count=3, edited=1, models=1)[1:],
+    ]
     output = cli_runner.run(*arguments).out
     assert re.findall(r"(e\d)\n.*unchanged, so it was not simulated", output) == ["e1", "e2"]
-    assert "in 3 environments" in output
+    assert ("in 3 environments" if command == "check" else "1 to change") in output
     assert "not simulated" not in cli_runner.run(*arguments, "--show-all").out

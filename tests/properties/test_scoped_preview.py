@@ -12,6 +12,7 @@ from pathlib import Path
 import pytest
 import yaml
 
+from ingressctl.cli.commands import check
 from ingressctl.plan.explain.tracer import Tracer
 from ingressctl.plan.manifests.overlay import BaseSimulation
 from ingressctl.plan.simulate import engine
@@ -141,7 +142,9 @@ def test_results_equal_those_of_the_full_simulation(seed, tmp_path, monkeypatch)
     scoped = [run(*command, *flags) for command in commands]
     monkeypatch.setattr(BaseSimulation, "has_settings", lambda *_: False)
     monkeypatch.setattr(url_traces, "_build_url_filter", lambda *_: lambda _: True)
-    monkeypatch.setattr(unaffected_services, "leave_out", lambda before, after, *_: (before, after))
+    monkeypatch.setattr(unaffected_services, "find", lambda *_: set())
+    monkeypatch.setattr(engine.ChangeSet, "compare_answers", lambda *_: None)
+    monkeypatch.setattr(check, "is_harmful", lambda _: True)
     for command, result in zip(commands, scoped, strict=True):
         full = run(*command, *flags)
         lines = map(list_lines, (full, result))
@@ -189,7 +192,19 @@ def test_an_unrelated_service_is_simulated_once(calls, command, mode, flags, tmp
         return measure(6, *words) - measure(2, *words)
 
     once = measure_growth("render")
-    growth = measure_growth(command, "--against", "old")
+    words = (command, "--fail-on", "error", "--against")  # check then tries no other set-ups
+    growth = measure_growth(*words, "old")
     assert growth["reconcile_one"] == once["reconcile_one"] > 0
     assert calls["run"] <= 5  # one of them only gives the edited service its next revision
-    assert growth["trace"] == 0 or command == "check"  # check counts the findings that stay
+    # check counts the findings that stay, so it traces each URL, but only once.
+    traces = measure_growth(*words, "none")["trace"] if command == "check" else 0
+    assert growth["trace"] == traces
+
+
+def test_a_graphs_new_status_does_not_reconcile_its_services_again(calls, tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    root = {"routerType": "Sequence", "steps": [{"serviceName": "a"}]}
+    graph = build("serving.kserve.io/v1alpha1", "InferenceGraph", "g", nodes={"root": root})
+    write("new/all.yaml", [builders.runtime(), service("a"), graph])
+    assert run("render", "-f", "new", "--against", "none").code == 0
+    assert calls["reconcile_one"] == 1 + 3  # only the graph waits for statuses, also its own

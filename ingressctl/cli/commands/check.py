@@ -9,12 +9,13 @@ with the input files applied. The objects that the files do not touch are simula
 from __future__ import annotations
 
 import sys
-from collections.abc import Iterator
-from typing import Annotated, Any
+from collections.abc import Iterator, Mapping
+from typing import Annotated, Any, NamedTuple
 
 import typer
 
 from ingressctl.api.records import replace
+from ingressctl.api.refs import Ref
 from ingressctl.cli import diagnostics, options, unchecked
 from ingressctl.cli.exit_status import CommandError
 from ingressctl.cli.gate import (
@@ -31,6 +32,7 @@ from ingressctl.cli.inputs import command_context, installation_reader, pruning,
 from ingressctl.cli.inputs.command_context import CommandContext
 from ingressctl.cli.output import console
 from ingressctl.cli.output.check_format import Report
+from ingressctl.core.findings import is_harmful
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Snapshot
@@ -42,9 +44,21 @@ from ingressctl.plan.manifests import overlay
 from ingressctl.plan.manifests.overlay import Overlay
 from ingressctl.plan.preview import builder, standing_findings
 from ingressctl.plan.simulate import dry_run, engine, exports, prediction
-from ingressctl.plan.traffic import report
+from ingressctl.plan.traffic import report, unaffected_services
 from ingressctl.plan.traffic.checks import harms, url_traces
+from ingressctl.plan.traffic.checks.shared_traces import SharedTraces
+from ingressctl.reconcile.admission.admission_review import ReviewResult
 from ingressctl.reconcile.resources import kinds
+
+
+class _Unchanged(NamedTuple):
+    """The work for the objects that a change leaves alone, which both sides share."""
+
+    reviews: Mapping[Ref, ReviewResult] | None = None
+    traces: SharedTraces | None = None
+
+
+_NOTHING = _Unchanged()
 
 
 @options.command
@@ -188,12 +202,17 @@ def _is_change(context: CommandContext, flags: Flags) -> bool:
 
 
 def _check_change(
-    context: CommandContext, flags: Flags, printer: console.Printer, *, show_all: bool
+    context: CommandContext,
+    flags: Flags,
+    printer: console.Printer,
+    *,
+    show_all: bool,
+    only_harm: bool = False,
 ) -> tuple[CommandContext, Comparison]:
     """Return the context with its deletions, and the findings that concern the author."""
     if flags.input.has_files:
         context = pruning.handle_missing(context, flags.input.namespace, printer, prune=flags.prune)
-    comparison = _check(context, flags.base, flags.exit)
+    comparison = _check(context, flags.base, flags.exit, only_harm=only_harm)
     comparison = gate_findings.adjust(comparison, context, flags.standing)
     if not _should_compare(context):
         kept = _narrow(comparison.introduced, context, flags.input, printer, show_all=show_all)
@@ -207,7 +226,8 @@ def _add_other_setups(
     """Add a finding for the harm that the change does in each other set-up that is possible."""
 
     def list_introduced(other: CommandContext) -> tuple[Finding, ...]:
-        _, found = _check_change(other, flags, console.SilentPrinter(), show_all=show_all)
+        printer = console.SilentPrinter()
+        _, found = _check_change(other, flags, printer, show_all=show_all, only_harm=True)
         return found.introduced
 
     guesses = tuple(setup_guess.iter_findings(context, comparison.introduced, list_introduced))
@@ -253,23 +273,34 @@ def require_permission(context: CommandContext) -> None:
 
 
 def _check(
-    context: CommandContext, base: options.BaselineFlags, exit_flags: options.ExitFlags
+    context: CommandContext,
+    base: options.BaselineFlags,
+    exit_flags: options.ExitFlags,
+    *,
+    only_harm: bool,
 ) -> Comparison:
-    """Return the findings of one environment, grouped as introduced, fixed or unchanged."""
+    """Return the findings of one environment, grouped as introduced, fixed or unchanged.
+
+    With `only_harm`, all but the introduced harm may be left out.
+    """
     installed = _read_installation(context, base)
-    before = (*context.base_findings, *_check_base(context, installed))
     if _should_compare(context):
         preview = builder.compare_all_objects(
             context.overlay, context.settings, now=context.now, providers=context.providers
         )
-        after = _check_overlay(context, installed, preview)
+        reverted, old = _predict_base(context)
+        unchanged = _find_unchanged(context, old, preview, only_harm=only_harm)
+        after = _check_overlay(context, installed, preview, unchanged)
         after += _check_traffic(context, preview, exit_flags)
-        comparison = finding_report.compare(before, after)
+        if only_harm and not any(map(is_harmful, after)):
+            return Comparison((), (), ())
+        before = _check_base(reverted, installed, old, unchanged)
+        comparison = finding_report.compare((*context.base_findings, *before), after)
         comparison = standing_findings.introduce_blocking(comparison, context.overlay, preview)
     else:
         after = _check_overlay(context, installed, _predict(context.overlay, context))
         after += unchecked.find(context, context.overlay.snapshot, (), exit_flags)
-        comparison = finding_report.compare(before, after)
+        comparison = finding_report.compare(context.base_findings, after)
     return _apply_suppressions(comparison, context, exit_flags)
 
 
@@ -287,20 +318,47 @@ def _read_installation(context: CommandContext, base: options.BaselineFlags) -> 
     return replace(installed, request_maps=request_maps.read(snapshots, base))
 
 
-def _check_base(context: CommandContext, installed: Installation | None) -> tuple[Finding, ...]:
-    """Return the findings for the base, or () if there is nothing to compare.
+def _predict_base(context: CommandContext) -> tuple[CommandContext, prediction.Prediction]:
+    """Return the context without the change, and its prediction."""
+    context = replace(context, settings=context.overlay.to_base_settings(context.settings))
+    if context.on_cluster:
+        return context, _predict(overlay.merge(context.overlay.base, ()), context)
+    reverted = replace(context, overlay=context.overlay.revert(), findings=())
+    return reverted, _predict(reverted.overlay, reverted)
+
+
+def _find_unchanged(
+    context: CommandContext,
+    old: prediction.Prediction,
+    preview: builder.ObjectChanges,
+    *,
+    only_harm: bool,
+) -> _Unchanged:
+    overlaid, before, after = context.overlay, old.simulation, preview.simulation
+    if overlaid.base_platform:
+        return _NOTHING
+    edited = {item.ref for item in overlaid.inputs if item.obj != item.before}
+    reader = context.read(after.snapshot)
+    found = unaffected_services.find(before, after, edited | preview.changed, reader)
+    same = {ref for ref in found if before.snapshot.get(ref) == after.snapshot.get(ref)}
+    reviews = dry_run.list_known_reviews(overlaid, context.settings)
+    return _Unchanged(reviews, SharedTraces(same, only_introduced=only_harm))
+
+
+def _check_base(
+    reverted: CommandContext,
+    installed: Installation | None,
+    predicted: prediction.Prediction,
+    unchanged: _Unchanged,
+) -> tuple[Finding, ...]:
+    """Return the findings for the base.
 
     A base of files takes the same steps as the input, so that equal files have equal findings.
     """
-    if not _should_compare(context):
-        return ()
-    context = replace(context, settings=context.overlay.to_base_settings(context.settings))
-    if not context.on_cluster:
-        reverted = replace(context, overlay=context.overlay.revert(), findings=())
-        return _check_overlay(reverted, installed, _predict(reverted.overlay, reverted))
-    base = context.overlay.base
-    simulation = _predict(overlay.merge(base, ()), context).simulation
-    return _run_checks(simulation, base, context.settings, installed)
+    if not reverted.on_cluster:
+        return _check_overlay(reverted, installed, predicted, unchanged)
+    base, settings = reverted.overlay.base, reverted.settings
+    return _run_checks(predicted.simulation, base, settings, installed, unchanged)
 
 
 def _predict(overlaid: Overlay, context: CommandContext) -> prediction.Prediction:
@@ -315,6 +373,7 @@ def _check_overlay(
     context: CommandContext,
     installed: Installation | None,
     predicted: prediction.Prediction | builder.ObjectChanges,
+    unchanged: _Unchanged = _NOTHING,
 ) -> tuple[Finding, ...]:
     """Return the findings once the inputs are applied. Admission sees the inputs undefaulted."""
     settings, raw, simulation = context.settings, context.overlay.snapshot, predicted.simulation
@@ -323,7 +382,7 @@ def _check_overlay(
         *context.overlay.duplicates,
         *dry_run.review_updates(context.overlay, context.settings),
         *mode_settings.find(context.overlay, simulation, settings),
-        *_run_checks(simulation, raw, settings, installed),
+        *_run_checks(simulation, raw, settings, installed, unchanged),
         *predicted.rejections,
     )
 
@@ -356,11 +415,19 @@ def _should_compare(context: CommandContext) -> bool:
 
 
 def _run_checks(
-    simulation: engine.Simulation, raw: Snapshot, settings: Settings, installed: Installation | None
+    simulation: engine.Simulation,
+    raw: Snapshot,
+    settings: Settings,
+    installed: Installation | None,
+    unchanged: _Unchanged,
 ) -> tuple[Finding, ...]:
     """Check one state: its objects, their URLs, and then what the cluster itself reports."""
-    found = [*runner.collect_findings(simulation, base=raw, settings=settings, installed=installed)]
-    found += url_traces.find_failures(simulation, settings, found)
+    found = [
+        *runner.collect_findings(
+            simulation, base=raw, settings=settings, installed=installed, reviews=unchanged.reviews
+        )
+    ]
+    found += url_traces.find_failures(simulation, settings, found, shared=unchanged.traces)
     context = runner.build_context(simulation, base=raw, settings=settings)
     found += cluster_state.check_predicted(context, tuple(found))
     if installed:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import sys
-from collections.abc import Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from typing import Annotated
 
 import typer
@@ -33,6 +33,10 @@ from ingressctl.plan.traffic.checks import harms, url_traces
 from ingressctl.plan.traffic.report import TrafficReport
 
 LISTED_SHARED_FLAGS = ("--filename", "--against", "--setup", "--provider")
+
+_NOT_SIMULATED = (
+    "No changes; the environment is unchanged, so it was not simulated (see --show-all)"
+)
 
 
 @options.command
@@ -93,15 +97,21 @@ def command(
         given = Flags(input_flags, reconcile_flags, provider_flags, base, exit_flags, prune)
         flags = project_flags.apply(given, printer)
         printer.folds_assumptions = printer.is_brief and flags.exit.fail_on != "info"
+        unchanged: list[str] = []
+        on_unchanged = None if show_all else unchanged.append
         with (
             printer.count_unrelated_notices(show_all=show_all),
             Progress("Reading manifests", quiet=printer.quiet),
         ):
-            contexts = list(_load(flags, printer, use_all=renderer.shows_environments))
+            use_all = renderer.shows_environments
+            contexts = list(_load(flags, printer, use_all=use_all, on_unchanged=on_unchanged))
         if asks_server and contexts and contexts[0].on_cluster:
             contexts = [server_dry_run.add_verdicts(item, flags.base, printer) for item in contexts]
         run = _Run(renderer, flags.exit, printer, show_all)
-        raise typer.Exit(max(map(run.preview, contexts)))
+        status = max(map(run.preview, contexts))
+        for name in unchanged:
+            printer.print_lines((*renderer.format_heading(name), _NOT_SIMULATED))
+        raise typer.Exit(status)
 
 
 class _Run(Record):
@@ -203,7 +213,13 @@ class _Run(Record):
         )
 
 
-def _load(flags: Flags, printer: console.Printer, *, use_all: bool) -> Iterator[CommandContext]:
+def _load(
+    flags: Flags,
+    printer: console.Printer,
+    *,
+    use_all: bool,
+    on_unchanged: Callable[[str], None] | None,
+) -> Iterator[CommandContext]:
     """Load the change. --set alone is a change, but --prune needs files to compare with."""
     contexts = command_context.build_each(
         flags.input,
@@ -215,6 +231,7 @@ def _load(flags: Flags, printer: console.Printer, *, use_all: bool) -> Iterator[
         need_files=flags.prune or not flags.reconcile.set,
         whole=flags.prune,
         use_all=use_all,
+        on_unchanged=on_unchanged,
     )
     if not flags.input.has_files:
         return contexts

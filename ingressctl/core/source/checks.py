@@ -10,7 +10,7 @@ from dataclasses import dataclass, field
 from datetime import datetime
 from typing import Any, Protocol
 
-from ingressctl.api.refs import Raw, Ref, ref_of
+from ingressctl.api.refs import Raw, Ref
 from ingressctl.core.provider import ProviderOutput
 from ingressctl.core.results.outcome import Finding, Outcome, ReconcileFailure
 from ingressctl.core.settings import Settings
@@ -85,7 +85,7 @@ class CheckContext:
 
     def list_objects(self, kind: Kind) -> Iterator[tuple[Ref, Raw]]:
         """Return the objects of a kind after the simulation, sorted by namespace and name."""
-        return ((ref_of(obj), obj) for obj in self.snapshot.list(kind))
+        return zip(self.snapshot.index.list_refs(kind, None), self.snapshot.list(kind), strict=True)
 
     def get_knative_setting(self, name: str, key: str, default: str = "") -> str:
         """Return a value from one of Knative's ConfigMaps."""

@@ -81,11 +81,18 @@ def collect_findings(
     base: Snapshot,
     settings: Settings,
     installed: Installation | None = None,
+    reviews: Mapping[Ref, admission_review.ReviewResult] | None = None,
 ) -> tuple[Finding, ...]:
-    """Return all findings for a simulation, deduplicated and sorted by code and object."""
+    """Return all findings for a simulation, deduplicated and sorted by code and object.
+
+    `reviews` has the results of admission that are already known.
+    """
     findings = [finding for result in simulation.steps for finding in result.findings]
-    for obj in base:
-        findings += admission_review.collect_findings(obj, snapshot=base, settings=settings)
+    for ref, obj in base.items():
+        if reviews and (review := reviews.get(ref)):
+            findings += (*review.rejections, *review.warnings)
+        else:
+            findings += admission_review.collect_findings(obj, snapshot=base, settings=settings)
     context = build_context(simulation, base=base, settings=settings)
     context.installation = installed
     findings += _run_checks(context)

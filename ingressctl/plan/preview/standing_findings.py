@@ -76,7 +76,10 @@ def drop_unrelated(
     if not (findings or errors) or not written.base:
         return preview
     reverted, settings = written.revert(), written.to_base_settings(settings)
-    before = prediction.predict(reverted, settings, now=now, providers=providers, whole=True)
+    owners = frozenset(step.ref for step in preview.simulation.steps) | written.deleted
+    before = prediction.predict(
+        reverted, settings, now=now, providers=providers, whole=True, within=owners
+    )
     steps = before.simulation.steps
     subjects = {finding.refs[0] for finding in findings}
     checked = runner.check_objects(

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from itertools import combinations
 
-from ingressctl.api.refs import controller_of
+from ingressctl.api.refs import Raw, ref_of
 from ingressctl.core.kinds import (
     DOMAIN_MAPPING,
     GRPC_ROUTE,
@@ -16,6 +16,7 @@ from ingressctl.core.kinds import (
     VIRTUAL_SERVICE,
 )
 from ingressctl.core.snapshot import Snapshot
+from ingressctl.plan.manifests import ownership
 
 _KINDS = (VIRTUAL_SERVICE, HTTP_ROUTE, HTTP_PROXY, INGRESS, SERVICE, GRPC_ROUTE, DOMAIN_MAPPING)
 _KEYS = frozenset(
@@ -30,7 +31,7 @@ def list_names(snapshot: Snapshot) -> set[str]:
         label[:_MAX_LABEL]
         for kind in _KINDS
         for obj in snapshot.list(kind)
-        if "serving.kserve.io" not in str((controller_of(obj) or {}).get("apiVersion"))
+        if not _is_generated_for_model(obj, snapshot)
         for text in _iter_values(obj.get("spec"))
         for label in text.lower().replace("/", ".").split(".")
     }
@@ -39,6 +40,12 @@ def list_names(snapshot: Snapshot) -> set[str]:
         for parts in (label.split("-") for label in labels)
         for start, end in combinations(range(len(parts) + 1), 2)
     }
+
+
+def _is_generated_for_model(obj: Raw, snapshot: Snapshot) -> bool:
+    """Return whether an object descends from one of KServe's, also through Knative's."""
+    _, *owners = ownership.iter_owner_chain(ref_of(obj), snapshot)
+    return any(owner.group == "serving.kserve.io" for owner in owners)
 
 
 def _iter_values(value: object, key: str = "") -> Iterator[str]:

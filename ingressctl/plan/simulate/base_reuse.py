@@ -10,15 +10,14 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 from datetime import datetime
-from functools import cache
 from itertools import takewhile
 
 from ingressctl.api.formats.mappings import omit_keys
 from ingressctl.api.records import replace
-from ingressctl.api.refs import Raw, Ref, owner_of, ref_of
+from ingressctl.api.refs import Raw, Ref
 from ingressctl.core.provider import Provider
 from ingressctl.core.settings import Settings
-from ingressctl.core.snapshot import Lookup, Snapshot
+from ingressctl.core.snapshot import Snapshot
 from ingressctl.plan.manifests import ownership
 from ingressctl.plan.manifests.overlay import BaseSimulation
 from ingressctl.plan.simulate import engine
@@ -122,46 +121,19 @@ def _iter_results(kept: StepsByRoot, snapshot: Snapshot, end: Snapshot) -> Itera
 def _find_stale(kept: StepsByRoot, base: BaseSimulation, current: Snapshot) -> set[Ref]:
     """Return the kept roots for which a lookup has another result in `current`."""
     old = base.end
-    changed = {ref for obj in old if current.get(ref := ref_of(obj)) is None}
+    changed = {ref for ref, _ in old.items() if current.get(ref) is None}
     changed.update(
         ref
-        for obj in current
-        if (other := old.get(ref := ref_of(obj))) is not obj and not _is_same_manifest(obj, other)
+        for ref, obj in current.items()
+        if (other := old.get(ref)) is not obj and not _is_same_manifest(obj, other)
     )
     changes = engine.ChangeSet.between(changed, old, current, base.settings)
-
-    @cache
-    def has_other_answer(lookup: Lookup) -> bool:
-        return lookup.what == "claims" or _look_up(lookup, old) != _look_up(lookup, current)
-
     return {
         root
         for root, steps_of_root in kept.items()
         if any(step.ref in changed or step.ref in changes.owners for step in steps_of_root)
-        or any(
-            changes.can_affect(lookup) and has_other_answer(lookup)
-            for step in steps_of_root
-            for lookup in step.lookups
-        )
+        or any(step.has_read_any(changes) for step in steps_of_root)
     }
-
-
-def _look_up(lookup: Lookup, snapshot: Snapshot) -> object:
-    key = lookup.key
-    match lookup.what:
-        case "exists":
-            return snapshot.get(Ref(*key)) is not None
-        case "holds":
-            return snapshot.has_any(key[:2], key[2])
-        case "list":
-            return snapshot.list(key[:2], key[2], dict(key[3]))
-        case "owned":
-            return snapshot.owned(owner_of(snapshot.get(Ref(*key)) or {}))
-        case "callers":
-            return snapshot.list_calls_to(Ref(*key))
-        case "config":
-            return snapshot.get(Ref("", "ConfigMap", key[0], key[1]))
-    return snapshot.get(Ref(*key))
 
 
 def _sort_steps(

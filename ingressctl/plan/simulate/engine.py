@@ -7,7 +7,7 @@ controller calls `reconcile_one` for one object at a time.
 
 from __future__ import annotations
 
-from collections.abc import Container, Hashable, Iterable, Iterator, Mapping
+from collections.abc import Callable, Container, Hashable, Iterable, Iterator, Mapping
 from dataclasses import dataclass
 from datetime import datetime
 from functools import cache, partial
@@ -59,8 +59,6 @@ class ChangeSet:
     changed the claims on any host.
     """
 
-    __slots__ = ("hosts", "inputs", "owners", "places", "refs", "settled", "sources", "writers")
-
     def __init__(
         self,
         refs: Iterable[Ref],
@@ -69,6 +67,7 @@ class ChangeSet:
         owners: frozenset[Ref] = frozenset(),
     ) -> None:
         self.hosts: frozenset[str] | None = None
+        self._has_other_answer: Callable[[Lookup], bool] = lambda _: True
         self.owners = owners
         self.refs = frozenset(refs)
         self.writers = writers or {}
@@ -88,9 +87,16 @@ class ChangeSet:
         refs = frozenset(refs)
         versions = (obj for ref in refs for obj in (before.get(ref), after.get(ref)) if obj)
         changes = cls(refs, owners=frozenset(filter(None, map(controller_ref, versions))))
-        changes.inputs |= worklist.list_called(refs, before, after)
+        changes.compare_answers(before, after)
         changes.hosts = list_moved_hosts(refs | changes.owners, before, after, settings)
         return changes
+
+    def compare_answers(self, before: Snapshot, after: Snapshot) -> None:
+        """From now on, count a lookup only if its answer differs between the two snapshots."""
+        self.inputs |= worklist.list_called(self.refs, before, after)
+        self._has_other_answer = cache(
+            lambda lookup: worklist.look_up(lookup, before) != worklist.look_up(lookup, after)
+        )
 
     def affects(self, step: ReconcileResult) -> bool:
         """Return whether an object has changed, or anything that its reconcile has read."""
@@ -113,14 +119,19 @@ class ChangeSet:
         return any(
             self.can_affect(lookup)
             for lookup in step.lookups
-            if lookup.what not in ("get", "manifest") or self.writers.get(Ref(*lookup.key)) != owner
+            if not self._is_own_write(lookup, owner)
         )
+
+    def _is_own_write(self, lookup: Lookup, owner: Ref) -> bool:
+        if lookup.what == "owned":
+            return lookup.key == owner
+        return lookup.what in ("get", "manifest") and self.writers.get(Ref(*lookup.key)) == owner
 
     def can_affect(self, lookup: Lookup) -> bool:
         """Return whether the changes may alter the result of a lookup."""
         needed = worklist.get_input(lookup)
         if needed is not worklist.HOST_CLAIMS:
-            return needed in self.inputs
+            return needed in self.inputs and self._has_other_answer(lookup)
         return self.sources if self.hosts is None else lookup.key[0] in self.hosts
 
 
@@ -354,10 +365,14 @@ def _run_pass(
     written.update(statuses)
     if not (written or deleted):
         return snapshot, ChangeSet(())
+    after = snapshot.overlay(written.values(), without=deleted)
     # An owner that had a status may have kept something for the transition from it.
     continued = (ref for ref in statuses if (snapshot.get(ref) or {}).get("status"))
-    changes = ChangeSet((*written, *deleted), writers, settings.fresh.difference(continued))
-    return snapshot.overlay(written.values(), without=deleted), changes
+    settled = settings.fresh.difference(continued)
+    changes = ChangeSet((*written, *deleted), writers, settled, frozenset(writers.values()))
+    changes.compare_answers(snapshot, after)
+    changes.hosts = list_moved_hosts(changes.refs - settled, snapshot, after, settings)
+    return after, changes
 
 
 def _list_admitted(step: ReconcileResult, snapshot: Snapshot, settings: Settings) -> list[Raw]:

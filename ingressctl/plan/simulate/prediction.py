@@ -48,12 +48,16 @@ def predict(
     now: datetime,
     providers: Mapping[str, Provider],
     whole: bool = False,
+    within: frozenset[Ref] | None = None,
 ) -> Prediction:
-    """Apply the overlay. `whole` also reconciles the objects that the inputs do not affect."""
+    """Apply the overlay.
+
+    `whole` also reconciles the objects that the inputs do not affect: all, or those `within`.
+    """
     admitted, rejections, warnings = dry_run.admit(overlaid, settings)
     edited = _list_edited(overlaid, admitted)
     whole = whole or bool(overlaid.base_platform)
-    only = None if whole else _select_sources(admitted, edited - overlaid.unread, settings)
+    only = within if whole else _select_sources(admitted, edited - overlaid.unread, settings)
     snapshot = admitted.add_base_defaults()
     if only == frozenset():
         simulation = Simulation(snapshot, (), 0, snapshot, now, providers)

@@ -11,7 +11,7 @@ from collections import Counter
 from collections.abc import Callable, Container, Hashable, Iterable, Mapping, Set
 
 from ingressctl.api import calls
-from ingressctl.api.refs import Kind, Raw, Ref, controller_ref, without_status
+from ingressctl.api.refs import Kind, Raw, Ref, controller_ref, owner_of, without_status
 from ingressctl.core.snapshot import Lookup, Snapshot
 from ingressctl.plan.manifests import ownership
 from ingressctl.reconcile.pipeline import ReconcileResult
@@ -30,6 +30,28 @@ def get_input(lookup: Lookup) -> Hashable:
     if what == "config":
         return Ref("", "ConfigMap", key[0], key[1])
     return key[:3] if what in ("list", "holds") else HOST_CLAIMS
+
+
+def look_up(lookup: Lookup, snapshot: Snapshot) -> object:
+    """Return all that a lookup depends on in a snapshot. It must not be one of host claims."""
+    key, project = lookup.key, lookup.projection or (lambda obj: obj)
+    match lookup.what:
+        case "holds":
+            return snapshot.has_any(key[:2], key[2])
+        case "list":
+            results = map(project, snapshot.list(key[:2], key[2], dict(key[3])))
+            return [result for result in results if result is not None]
+        case "owned":
+            return snapshot.owned(owner_of(snapshot.get(Ref(*key)) or {}))
+        case "callers":
+            return snapshot.list_calls_to(Ref(*key))
+        case "config":
+            return snapshot.get(Ref("", "ConfigMap", key[0], key[1]))
+    if (obj := snapshot.get(Ref(*key))) is None:
+        return None
+    if lookup.what == "manifest":
+        return without_status(obj)
+    return lookup.what == "exists" or project(obj)
 
 
 def list_edited_manifests(refs: Iterable[Ref], before: Snapshot, after: Snapshot) -> set[Hashable]:

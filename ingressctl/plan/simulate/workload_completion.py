@@ -52,7 +52,7 @@ from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.core.source.checks import get_spec
 from ingressctl.plan.manifests import overlay
-from ingressctl.plan.manifests.overlay import Overlay
+from ingressctl.plan.manifests.overlay import InputObject, Overlay
 from ingressctl.plan.simulate import (
     base_reuse,
     engine,
@@ -110,6 +110,11 @@ def run(
     return replace(result, started=frozenset(cluster.started))
 
 
+def _is_edited(item: InputObject, overlaid: Overlay) -> bool:
+    """Return whether an admitted input differs from the base, even with that one's defaults."""
+    return item.before is None or item.obj not in (item.before, overlaid.get_deployed(item.before))
+
+
 def _refers_to_sources(ref: Ref) -> bool:
     source = registry.BY_KIND.get(ref.group_kind)
     return source is not None and source.inputs.refers_to_sources
@@ -130,7 +135,7 @@ class _Cluster:
         self._base = Reader(overlaid.base, settings, providers=providers)
         self._now = now
         self._outdated = overlaid.outdated
-        self._inputs = [item for item in overlaid.inputs if item.obj != item.before]
+        self._inputs = [item for item in overlaid.inputs if _is_edited(item, overlaid)]
         self._edits = engine.ChangeSet((*(item.ref for item in self._inputs), *overlaid.deleted))
         edited = [
             item.ref for item in self._inputs if may_affect_pods(item.before, item.obj, settings)
@@ -251,7 +256,7 @@ class _Cluster:
             continued = ready_workloads.continue_revisions(
                 obj, previous, reader, has_new_pods=_has_new_pods(obj, previous)
             )
-            if continued is not obj:
+            if continued != obj:
                 yield continued
 
     def _iter_children(self, simulation: Simulation) -> Iterator[Raw]:

@@ -27,8 +27,16 @@ def leave_out(
     before: Simulation, after: Simulation, changed: Collection[Ref], reader: Reader
 ) -> tuple[Simulation, Simulation]:
     """Return both states without the services that the `changed` objects cannot affect."""
+    dropped = find(before, after, changed, reader)
+    return _drop(before, dropped), _drop(after, dropped)
+
+
+def find(
+    before: Simulation, after: Simulation, changed: Collection[Ref], reader: Reader
+) -> set[Ref]:
+    """Return the services that the `changed` objects cannot affect, with their descendants."""
     if any(ref.group_kind not in pipeline.SOURCES for ref in changed):
-        return before, after
+        return set()
     # Every unchanged InferenceService is a candidate, together with its generated objects.
     owners = {
         member: service
@@ -41,8 +49,7 @@ def leave_out(
         *_iter_altered(owners, before, after),
         *_iter_sharing_hosts(owners, before, after, reader),
     }
-    dropped = {member for member, service in owners.items() if service not in involved}
-    return _drop(before, dropped), _drop(after, dropped)
+    return {member for member, service in owners.items() if service not in involved}
 
 
 def _iter_referenced(

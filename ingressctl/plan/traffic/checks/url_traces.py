@@ -5,7 +5,7 @@ The requests carry whatever credentials a policy asks for, so that authenticatio
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection, Iterable, Iterator
+from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
 from datetime import UTC, datetime
 from functools import cache, partial
 from typing import TYPE_CHECKING, NamedTuple
@@ -39,6 +39,7 @@ from ingressctl.plan.traffic.checks import (
     replaced_labels,
     traced_urls,
 )
+from ingressctl.plan.traffic.checks.shared_traces import SharedTraces
 from ingressctl.plan.traffic.checks.traced_urls import TracedUrl
 from ingressctl.plan.traffic.checks.url_checker import UrlChecker
 from ingressctl.reconcile import pipeline
@@ -96,6 +97,7 @@ def find_failures(
     settings: Settings,
     known: Iterable[Finding],
     only: Collection[Ref] | None = None,
+    shared: SharedTraces | None = None,
 ) -> list[Finding]:
     """Trace the URLs of a simulation's result. `only` limits the objects that are reported.
 
@@ -129,7 +131,8 @@ def find_failures(
     exposures = exposed_services.check(restricted, tracer, proxy_tables, known)
     found += (finding for finding in exposures if scope.has_any(finding.refs))
     found += _check_graphs(graphs, tracer, context)
-    for subject, finding in _check_urls(urls, tracer, context, (*known, *found)):
+    checker = UrlChecker(tracer, context)
+    for subject, finding in _check_urls(urls, checker, shared or SharedTraces(), (*known, *found)):
         if scope.names_any((subject, *finding.refs)):
             found.append(finding)
     return found
@@ -191,7 +194,7 @@ def _build_url_filter(
 
 
 def _check_urls(
-    urls: Iterable[TracedUrl], tracer: Tracer, context: CheckContext, known: Iterable[Finding]
+    urls: Sequence[TracedUrl], checker: UrlChecker, shared: SharedTraces, known: Iterable[Finding]
 ) -> Iterator[tuple[Ref, Finding]]:
     """Yield each URL's subject with its findings, or with the `known` ones that explain them."""
     causes: dict[Ref, list[Finding]] = {}
@@ -199,20 +202,18 @@ def _check_urls(
         for ref in finding.refs if finding.code in symptoms.TRACED and not finding.is_minor else ():
             causes.setdefault(ref, []).append(finding)
     failing: set[tuple[Ref, str]] = set()
-    checker = UrlChecker(tracer, context)
-    for url in urls:
-        for finding in checker.check(url):
-            # Report only the first failing URL of each object, or of each user-written rule.
-            if finding.code == codes.REQUEST_FAILS:
-                if (key := (url.subject, url.rule.name if url.rule else "")) in failing:
-                    continue
-                failing.add(key)
-            possible = _SYMPTOMS.get(finding.code, ())
-            related = (cause for ref in finding.refs for cause in causes.get(ref, ()))
-            explaining = [cause for cause in related if cause.code in possible]
-            if not explaining:
-                yield url.subject, finding
-            for cause in explaining:
-                if finding.failed_urls and findings.get_level(cause) == "warning":
-                    yield url.subject, replace(cause, failed_urls=finding.failed_urls)
+    for url, finding in shared.check(urls, checker.check):
+        # Report only the first failing URL of each object, or of each user-written rule.
+        if finding.code == codes.REQUEST_FAILS:
+            if (key := (url.subject, url.rule.name if url.rule else "")) in failing:
+                continue
+            failing.add(key)
+        possible = _SYMPTOMS.get(finding.code, ())
+        related = (cause for ref in finding.refs for cause in causes.get(ref, ()))
+        explaining = [cause for cause in related if cause.code in possible]
+        if not explaining:
+            yield url.subject, finding
+        for cause in explaining:
+            if finding.failed_urls and findings.get_level(cause) == "warning":
+                yield url.subject, replace(cause, failed_urls=finding.failed_urls)
     yield from ((finding.refs[0], finding) for finding in checker.written.iter_findings())

@@ -350,7 +350,7 @@ class Reader:
         projection: Projection[T],
         labels: Mapping[str, str] | None = None,
     ) -> tuple[T, ...]:
-        """Like `project` for each object of a list, without the results that are None."""
+        """Apply `project` to each object of a list, and drop the results that are None."""
         results = map(projection, self._list(kind, namespace, labels, projection))
         return tuple(result for result in results if result is not None)
 

@@ -73,7 +73,7 @@ def command(
 def _find_entry_points(
     description: Description, context: CommandContext, state: effective_state.EffectiveState
 ) -> entry_points.Survey | None:
-    """Return the ways to a service from outside, or None for any other object."""
+    """Return a service's public entry points, or None for any other object."""
     if description.ref.group_kind not in entry_points.KINDS or description.owners:
         return None
     reader = context.read(description.snapshot)
@@ -85,7 +85,7 @@ def _find_entry_points(
 def _check_exposure(
     description: Description, context: CommandContext, state: effective_state.EffectiveState
 ) -> tuple[Finding, ...]:
-    """Return what `check` reports about the ways to a private or protected service."""
+    """Return what `check` reports about public access to a private or protected service."""
     reader = context.read(description.snapshot)
     # A single component may be private.
     if not any(
@@ -100,7 +100,10 @@ def _check_exposure(
 def _add_probe_failure(
     description: Description, context: CommandContext, base: options.BaselineFlags
 ) -> Description:
-    """Only an Event says why a probe fails. The user may lack the permission to list them."""
+    """Add the last failure of a pod's probe to the root cause.
+
+    Only an Event has that failure, and the user may lack the permission to list Events.
+    """
     from ingressctl.cluster.client.lister import ListRequest
 
     cause = description.cause

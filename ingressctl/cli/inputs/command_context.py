@@ -192,12 +192,12 @@ def build_each(
     compares: bool = True,
     command: str = "",
 ) -> Generator[CommandContext, None, None]:
-    """Like `build`, but yield a context for each environment, or for each release of a cluster.
+    """Yield a context like that of `build` for each environment, or each release of a cluster.
 
-    With `may_skip`, yield none if the change from a commit cannot affect routing. The set-up
-    line of a context is printed when the caller has finished with it, so that it can add to it.
-    `compares` means that the command reports the change, and not only the state after it. If
-    there are several environments, `on_unchanged` is called for those that need no context.
+    With `may_skip`, yield none if the change from a commit cannot affect routing. The set-up line
+    of a context is printed when the caller has finished with it, so that it can add to it.
+    `compares` means that the command reports the change, and not only the state after it. If there
+    are several environments, `on_unchanged` is called for those that need no context.
     """
     from_flags = controller_setup.read_flags(reconcile_flags, provider_flags)
     from_flags = replace(from_flags, source=command or from_flags.source)
@@ -434,7 +434,7 @@ class _Loader:
         return kserve_controller.find_namespace(inputs) or kserve_controller.find_namespace(stored)
 
     def _select_config(self, base_settings: Settings) -> Settings:
-        """Use the ConfigMap beside KServe. If KServe is unknown, the input's is the one in use."""
+        """Select the namespace of the ConfigMap: KServe's if known, or else the input's."""
         located, namespace = self._locate_input_config(base_settings), self._find_kserve_namespace()
         ref = Ref(*CONFIG_MAP, namespace, config_location.CONFIG_MAP)
         if namespace and self.baseline.snapshot.get(ref):
@@ -471,7 +471,10 @@ class _Loader:
             )
 
     def _simulate_all_network_layers(self) -> None:
-        """Files have no stored routes for the Knative classes that other controllers serve."""
+        """Simulate the routes of every Knative ingress class.
+
+        Files have no stored routes for the Knative classes that other controllers serve.
+        """
         self.settings = replace(self.settings, ingress_classes=None)
         self.base_platform = omit_keys(self.base_platform, "ingress_classes")
 

@@ -67,7 +67,7 @@ class Layer(Record):
 
     @property
     def describes_controller(self) -> bool:
-        """Whether it says anything about who writes the routes, or how."""
+        """Whether it specifies who writes the routes, or how."""
         return "setup" in self.values or not _INGRESSCTL_FLAGS.isdisjoint(self.values)
 
 
@@ -88,7 +88,7 @@ class ResolvedSetup(Record):
 
     @property
     def role(self) -> str:
-        """A description of the cluster's controllers."""
+        """The description of the cluster's controllers, such as "KServe alone"."""
         has_rollouts = self.settings.controller.drives_revisions
         if self.settings.kserve_alone:
             return "KServe with ingressctl's rollouts" if has_rollouts else "KServe alone"

@@ -173,7 +173,7 @@ class Printer:
             self.info(line)
 
     def skip_repeated_notices(self) -> None:
-        """From now on, let `info` print each distinct line only once."""
+        """Make `info` print each distinct line only once from now on."""
         self._printed = set()
 
     def print_lines(self, lines: Iterable[str]) -> None:

@@ -172,7 +172,11 @@ def find_field_line(data: bytes, line: int, path: str) -> int:
 
 @lru_cache(maxsize=1)
 def _load_nodes(data: bytes) -> list[Any]:
-    """Findings are sorted by object, so those of one file mostly follow each other."""
+    """Parse a file into YAML nodes, or return [] if it is invalid.
+
+    The result is cached, because findings are sorted by object, so those of one file mostly follow
+    each other.
+    """
     try:
         return [parsed.node for parsed in yaml_parser.load(encoding.to_utf8(data))]
     except yaml_parser.YamlError:
@@ -356,7 +360,10 @@ def _add_object(
 
 
 def _drop_ignored_namespace(obj: Raw) -> Raw:
-    """Kustomize sets a namespace on custom resources of any scope. The API server drops it."""
+    """Remove the namespace of a cluster-scoped object, as the API server does.
+
+    Kustomize sets one on custom resources of any scope.
+    """
     ref = ref_of(obj)
     is_cluster_scoped = kinds.is_known(ref.group_kind) and not kinds.is_namespaced(ref.group_kind)
     if not (ref.namespace and is_cluster_scoped):

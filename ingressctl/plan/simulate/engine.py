@@ -92,7 +92,7 @@ class ChangeSet:
         return changes
 
     def compare_answers(self, before: Snapshot, after: Snapshot) -> None:
-        """From now on, count a lookup only if its answer differs between the two snapshots."""
+        """Make a lookup count as affected only if its result differs between two snapshots."""
         self.inputs |= worklist.list_called(self.refs, before, after)
         self._has_other_answer = cache(
             lambda lookup: worklist.look_up(lookup, before) != worklist.look_up(lookup, after)

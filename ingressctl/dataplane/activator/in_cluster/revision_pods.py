@@ -14,7 +14,9 @@ from ingressctl.extensions.serving.activator.warm_load import WarmLoad
 Probe = Callable[[str, RevisionState], Awaitable[ProbeOutcome]]
 
 _MIN_INTERVAL_SECONDS = 0.02
-_MAX_INTERVAL_SECONDS = 0.1
+_MAX_INTERVAL_SECONDS = 0.05
+"""A periodic readiness probe runs only when asked. The queue-proxy repeats others at this rate."""
+
 _INTERVAL_GROWTH = 1.01
 
 

@@ -12,9 +12,8 @@ from aiohttp import web
 
 from ingressctl.api.records import Record
 from ingressctl.dataplane.activator.grpc_server import GrpcServer, Handler
-from ingressctl.dataplane.activator.in_cluster import drain
+from ingressctl.dataplane.activator.in_cluster import drain, probe_client
 from ingressctl.dataplane.activator.in_cluster.envoy_admin import EnvoyAdmin
-from ingressctl.dataplane.activator.in_cluster.probe_client import ProbeClient
 from ingressctl.dataplane.activator.in_cluster.request_handler import RequestHandler
 from ingressctl.dataplane.activator.in_cluster.revision_table import QueueSettings, RevisionTable
 from ingressctl.dataplane.activator.in_cluster.warm.path import WarmPath
@@ -49,8 +48,7 @@ class ActivatorService:
     def __init__(self, source: RevisionSource, settings: ServiceSettings) -> None:
         self._settings = settings
         self._admin = EnvoyAdmin(settings.directory / sidecar.ADMIN_SOCKET)
-        self._probes = ProbeClient()
-        self._table = RevisionTable(source, self._probes.probe, settings.queue)
+        self._table = RevisionTable(source, probe_client.probe, settings.queue)
         self._warm = WarmPath(self._table, self._admin)
         self._handler = RequestHandler(self._table, self._warm.routes.record_request)
         self._drained = asyncio.Event()
@@ -59,7 +57,6 @@ class ActivatorService:
     async def serve(self, listen: Listen) -> AsyncIterator[None]:
         """Serve while the block runs. `listen` binds an application to a port."""
         async with contextlib.AsyncExitStack() as stack:
-            stack.push_async_callback(self._probes.close)
             stack.push_async_callback(self._admin.close)
             for port, routes in self._list_routes():
                 if port:

@@ -6,7 +6,7 @@ import socket
 
 import pytest
 
-from ingressctl.dataplane.activator.in_cluster.probe_client import ProbeClient
+from ingressctl.dataplane.activator.in_cluster import probe_client
 from ingressctl.extensions.serving.activator.backends import ProbeOutcome
 from ingressctl.extensions.serving.activator.state import (
     MeshConfig,
@@ -37,12 +37,9 @@ async def probe(response, state=STATE, *, keeps_open=False):
 
     async with (
         await asyncio.start_server(serve, "127.0.0.1") as server,
-        contextlib.AsyncExitStack() as stack,
         asyncio.timeout(30),
     ):
-        client = ProbeClient()
-        stack.push_async_callback(client.close)
-        outcome = await client.probe(f"127.0.0.1:{server.sockets[0].getsockname()[1]}", state)
+        outcome = await probe_client.probe(f"127.0.0.1:{server.sockets[0].getsockname()[1]}", state)
         return outcome, await served
 
 
@@ -60,6 +57,7 @@ async def probe(response, state=STATE, *, keeps_open=False):
         (b"HTTP/1.1 503 Service Unavailable\r\nContent-Length: 0\r\n\r\n", "UNREACHABLE"),
         (b"SSH-2.0\r\n", "UNREACHABLE"),
         (b"", "UNREACHABLE"),
+        (b"HTTP/1.1 101 Switching\r\nConnection: upgrade\r\nUpgrade: a\r\n\r\n", "UNREACHABLE"),
         pytest.param(b"HTTP/1.0 200 OK\r\n\r\n" + b"x" * 100_000, "UNHEALTHY", id="oversized"),
     ],
 )
@@ -85,7 +83,5 @@ async def test_a_refused_connection_is_unreachable():
     with socket.socket() as unlistened:
         unlistened.bind(("127.0.0.1", 0))
         address = f"127.0.0.1:{unlistened.getsockname()[1]}"
-        client = ProbeClient()
-        outcome = await client.probe(address, STATE)
-        await client.close()
+        outcome = await probe_client.probe(address, STATE)
     assert outcome is ProbeOutcome.UNREACHABLE

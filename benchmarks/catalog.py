@@ -22,6 +22,7 @@ DEFAULT = (
     "requeues",
     "probe",
     "scale-to-zero",
+    "cold-start",
     "kserve-rollouts",
     "controller-release-1000",
     "router-release",
@@ -262,10 +263,15 @@ ROUTER_FIGURES = (
     ("cpu_us", "CPU per request", "us"),
 )
 
+COLD_MODELS = {
+    "instant": "cold start of a model that listens at once",
+    "loading": "cold start without the model's load",
+    "probed": "the same with a periodic readiness probe",
+}
 SERVING_FIGURES = (
     ("ready_p50_ms", "pod ready to first response, p50", "ms", ""),
     ("periodic_p50_ms", "the same with a periodic readiness probe", "ms", ""),
-    ("cold_p50_ms", "cold start without the model's load, p50", "ms", ""),
+    ("cold_p50_ms", "cold start with a simulated kubelet, p50", "ms", ""),
     ("proxy_p50_ms", "request through the activator, p50", "ms", ""),
     ("warm_cpu_ms", "warm requests, activator CPU for each", "ms", ""),
     ("warm_rps", "warm requests per second", "", ""),
@@ -619,7 +625,7 @@ BENCHMARKS = (
                 for key, label, unit, limit in SERVING_FIGURES
                 for name in ("ingressctl", "knative")
             ),
-            ("cold_ratio", "cold start: ingressctl / Knative", "", "<= 0.5"),
+            ("cold_ratio", "simulated cold start: ingressctl / Knative", "", "<= 0.5"),
             ("periodic_ratio", "periodic readiness probe: ingressctl / Knative", "", "<= 1"),
             (
                 "warm_rps_ratio",
@@ -640,6 +646,23 @@ BENCHMARKS = (
         runs=1,
     ),
     Benchmark(
+        "cold-start",
+        ("-m", "benchmarks.serving.cold_start"),
+        (
+            *(
+                (f"{name}_{model}_total_ms", f"real node, {label}: {name}", "ms", "")
+                for model, label in COLD_MODELS.items()
+                for name in ("ingressctl", "knative")
+            ),
+            *(
+                (f"{model}_ratio", f"{label}: ingressctl / Knative", "", "<= 1")
+                for model, label in COLD_MODELS.items()
+            ),
+            ("ingressctl_probed_probe_ms", "from listening to a periodic probe", "ms", "<= 50"),
+        ),
+        runs=1,
+    ),
+    Benchmark(
         "serving",
         ("-m", "benchmarks.serving", "1000"),
         (
@@ -649,7 +672,7 @@ BENCHMARKS = (
             ("periodic_ratio", "the same with a periodic readiness probe", "", "<= 1"),
             (
                 "cold_ratio",
-                "cold start without the model's load: ingressctl / Knative",
+                "cold start with a simulated kubelet: ingressctl / Knative",
                 "",
                 AS_RELEASED,
             ),

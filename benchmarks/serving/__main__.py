@@ -1,8 +1,8 @@
 """``python -m benchmarks.serving [N]``: compare ingressctl with Knative Serving.
 
-Each runs in turn on a new cluster with real pods, in a private network namespace. It measures cold
-starts, the request path, and the control plane's memory with N idle Services. Prints one JSON
-object.
+Each runs in turn on a new cluster, whose simulated kubelet runs pods as local processes. It
+measures cold starts, the request path, and the control plane's memory with N idle Services. Prints
+one JSON object.
 """
 
 from __future__ import annotations
@@ -64,7 +64,7 @@ def run_stack(stack: Stack, logs: Path, options: argparse.Namespace) -> Figures:
     """Install and measure one stack on a new cluster. Raises UnavailableError."""
     log_progress(f"installing {stack.name}")
     with stacks.start_cluster(logs / stack.name, services.IMAGES) as bed:
-        figures = asyncio.run(measure(bed, stack, stack.install(bed), options))
+        figures = asyncio.run(measure(bed, stack, stack.install(bed, stacks.SIMULATED), options))
     return {f"{stack.name}_{name}": value for name, value in figures.items()}
 
 

@@ -45,7 +45,7 @@ def run_version(checkout: Path, size: int) -> Figures:
     releases.compile_package(checkout)
     images = {"ingressctl": table.build_ingressctl_command(checkout)}
     with tempfile.TemporaryDirectory() as logs, stacks.start_cluster(Path(logs), images) as bed:
-        stacks.INGRESSCTL.install(bed)
+        stacks.INGRESSCTL.install(bed, stacks.SIMULATED)
         for number in range(cluster.NAMESPACES):
             bed.kubectl("create", "namespace", cluster.get_namespace(number))
         before = read_totals_when_idle(bed)

@@ -31,9 +31,8 @@ def build(
         name,
         "v1",
         annotations={f"autoscaling.knative.dev/{key}": text for key, text in autoscaling.items()},
-        image=f"{knative.REGISTRY}/timed-model",
         env=[{"name": "LOAD_SECONDS", "value": str(load_seconds)}],
-        **container,
+        **{"image": f"{knative.REGISTRY}/timed-model", **container},
     )
 
 

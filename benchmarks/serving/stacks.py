@@ -10,8 +10,9 @@ import contextlib
 import json
 import subprocess
 from collections.abc import Callable, Iterator, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from pathlib import Path
+from typing import Any
 
 from e2e import charts
 from e2e.addons import knative
@@ -44,21 +45,34 @@ _CONTROLLER = (charts.NAMESPACE, helm.RELEASE)
 
 
 @dataclass(frozen=True, slots=True)
+class Images:
+    """The chart's values and Knative's images and settings with which a cluster can pull them."""
+
+    values: Mapping[str, Any] = field(default_factory=dict)
+    renamed: Mapping[str, str] = field(default_factory=dict)
+    config: knative.Config = field(default_factory=dict)
+
+
+SIMULATED = Images()
+"""The simulated kubelet runs the default names as local processes."""
+
+
+@dataclass(frozen=True, slots=True)
 class Stack:
     """`install` returns the gateway's IP. `components` are Deployments by namespace and name."""
 
     name: str
-    install: Callable[[Bed], str]
+    install: Callable[[Bed, Images], str]
     components: Mapping[str, tuple[str, str]]
 
 
-def _install_knative(bed: Bed) -> str:
-    knative.install(bed, ENVOY.knative_config, _CONFIG)
-    return ENVOY.install(bed, _VALUES)
+def _install_knative(bed: Bed, images: Images) -> str:
+    knative.install(bed, ENVOY.knative_config, _CONFIG, images.config, images=images.renamed)
+    return ENVOY.install(bed, {**_VALUES, **images.values})
 
 
-def _install_ingressctl(bed: Bed) -> str:
-    values = {**_VALUES, "knativeServing": {"activator": {"replicas": 1}}}
+def _install_ingressctl(bed: Bed, images: Images) -> str:
+    values = {**_VALUES, **images.values, "knativeServing": {"activator": {"replicas": 1}}}
     return serving.install(bed, ENVOY, _CONFIG, values=values)
 
 

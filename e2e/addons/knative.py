@@ -37,11 +37,18 @@ def install_api(bed: Bed, *configs: Config) -> None:
     manifests.apply(bed, objects)
 
 
-def install(bed: Bed, *configs: Config) -> None:
-    """Install everything and wait until the controller, webhook, autoscaler and activator run."""
+def install(bed: Bed, *configs: Config, images: Mapping[str, str] = {}) -> None:
+    """Install everything and wait until the controller, webhook, autoscaler and activator run.
+
+    `images` replaces the image names of the manifests, which only the simulated kubelet can run.
+    """
     install_api(bed, *configs)
     patterns = ("200-roles/*.yaml", "200-*.yaml", "webhooks/*.yaml", "deployments/*.yaml")
-    objects = _load_serving(*patterns)
+    objects = list(_load_serving(*patterns))
+    for obj in objects:
+        if obj["kind"] == "Deployment":
+            for container in obj["spec"]["template"]["spec"]["containers"]:
+                container["image"] = images.get(container["image"], container["image"])
     manifests.apply(bed, (obj for obj in objects if obj["kind"] != "HorizontalPodAutoscaler"))
     manifests.wait_for_deployments(bed, NAMESPACE)
     wait_for_webhook(bed)

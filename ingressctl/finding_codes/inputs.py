@@ -455,7 +455,7 @@ VERDICT_DEPENDS_ON_SETUP = define(
     "warning",
     "verdict depends on the set-up",
     "the set-up is not stated, and with --setup {setups} the check fails with {other}: {problem}",
-    "pass your cluster's --setup, or set controller.setup in .ingressctl.yaml",
+    "pass your cluster's --setup, or set controller.setup in the baseline's .ingressctl.yaml",
 )
 """Cause: Neither the flags, the project file nor the objects show whether KServe or ingressctl runs
 the services. `check` then tries each possible set-up, and one of them has a leak, an outage or a

@@ -132,3 +132,18 @@ def test_the_default_set_up_is_named_where_it_decides_a_revert(tmp_path):
     write(tmp_path / "a.yaml", service(mode="Knative"))
     err = run("preview", "-f", "a.yaml", "--against", "old.yaml").err
     assert "the end of a canary works differently on KServe alone" in err
+
+
+def test_set_warns_of_a_provider_only_if_it_is_known(lossy):
+    words = ("canary", "iris", "set", "20", "-f", "a.yaml")
+    assert "warning" not in run(*words).err
+    assert "cannot express this split" in run(*words, "--provider", "ingress").err
+
+
+@pytest.mark.parametrize(("deployed", "is_warned"), [("", False), ("1", False), ("2", True)])
+def test_set_warns_of_one_revision_only_if_a_baseline_shows_it(tmp_path, deployed, is_warned):
+    write(tmp_path / "a.yaml", service(uri="s3://m/2", mode="Knative"))
+    write(tmp_path / "old.yaml", service(uri=f"s3://m/{deployed}", mode="Knative"))
+    baseline = ("--against", "old.yaml") if deployed else ()
+    done = run("canary", "iris", "set", "10", "-f", "a.yaml", *baseline)
+    assert (done.code, "warning" in done.err) == (0, is_warned), done.err

@@ -84,12 +84,22 @@ def _iter_predicted_warnings(
     for problem in (*after.broken_canaries.values(), *_find_pauses(target)):
         yield problem.cause
     has_canary_traffic = any(_get_weights(edit.obj).values())
-    if has_canary_traffic:
+    is_provider_known = target.context.settings.provider or not target.context.uses_defaults
+    if has_canary_traffic and is_provider_known:
         yield from after.warnings
-    # A manifest shows no revisions, so one that already has a canary may have two.
-    is_known = overlay.is_live(target.obj) or not any(revision_history.list_canaries(target.obj))
-    if request.action == "set" and is_known and not _get_weights(edit.obj):
+    if request.action == "set" and _knows_revisions(target) and not _get_weights(edit.obj):
         yield from _explain_revisions(target, edit)
+
+
+def _knows_revisions(target: Target) -> bool:
+    """Return whether the service is stored, or has no canary and a baseline to compare with.
+
+    A manifest alone does not show whether its model is the deployed one.
+    """
+    if overlay.is_live(target.obj):
+        return True
+    has_baseline = target.context.overlay.base.get(target.ref) is not None
+    return has_baseline and not any(revision_history.list_canaries(target.obj))
 
 
 def _explain_revisions(target: Target, edit: Edit) -> Iterator[str]:

@@ -322,15 +322,20 @@ BENCHMARKS = (
             ("one", "preview of one new service: CPU", "s", ""),
             ("one_to_release", f"preview of one new service / {LATEST_VERSION}", "", "<= 1.1"),
             ("edit", "preview of one edit among 1,000 services: CPU", "s", ""),
-            ("edit_to_release", f"preview of one edit / {LATEST_VERSION}", "", "<= 1.1"),
+            ("edit_to_release", f"preview of one edit / {LATEST_VERSION}", "", "<= 0.5"),
+            ("check_edit", "check of the same: CPU", "s", ""),
+            ("check_edit_to_release", f"check of one edit / {LATEST_VERSION}", "", "<= 0.5"),
+            ("graphs", "preview of one edit among 200 services behind graphs: CPU", "s", ""),
+            ("graphs_to_release", f"the same / {LATEST_VERSION}", "", "<= 0.5"),
+            ("one_overlay_to_all", "preview -R: one of eight overlays edited / all", "", "<= 0.65"),
             ("routes", "get routes -A on a cluster dump: CPU", "s", ""),
             ("preview_to_routes", "preview of one edit on that dump / get routes", "", "<= 2"),
             ("check_to_routes", "check of the same / get routes", "", "<= 2"),
             ("json_to_routes", "preview as JSON, with switches / get routes", "", "<= 3"),
-            ("istio_to_routes", "preview of that edit on Istio / get routes", "", "<= 2"),
+            ("istio_to_routes", "preview of that edit on Istio / get routes", "", "<= 1.7"),
         ),
         runs=1,
-        goals=("readme_to_release",),
+        goals=("readme_to_release", "edit_to_release", "check_edit_to_release"),
     ),
     Benchmark(
         "requeues",
@@ -342,7 +347,7 @@ BENCHMARKS = (
                 for count in (100, 1000)
                 for row in (
                     (f"{key}_{count}", f"{label}, {count:,} services", "", f"<= {reconciles}"),
-                    (f"{key}_{count}_cpu", "the same: CPU", "s", "<= 2"),
+                    (f"{key}_{count}_cpu", "the same: CPU", "s", "<= 1"),
                 )
             ),
             ("beside_services", "a reconcile beside 8,000 Services / alone", "", "<= 1.3"),

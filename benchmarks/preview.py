@@ -19,9 +19,14 @@ import yaml
 from benchmarks import cluster_dump, commands
 from benchmarks.output import print_figures
 from e2e.bed import releases
-from tests import builders
+from tests import builders, large_inputs
+from tests.simulator import crowded_namespace
 
 ROUNDS = 7
+SLOW_ROUNDS = 2
+_SLOW_CASES = ("check_edit", "graphs")
+GRAPHS = 100
+ENVIRONMENTS, MODELS = 8, 100
 
 README_PAIRS = 21
 README_EXAMPLE = releases.ROOT / "examples" / "iris"
@@ -55,11 +60,21 @@ def write_inputs(folder: Path, count: int) -> dict[str, list[str]]:
         manifest = write("private.yaml", [cluster_dump.build_edit()])
         return ["get", "routes", "-A", *flags], ["-f", str(manifest), *flags]
 
+    before, after = (crowded_namespace.list_manifests(GRAPHS, model) for model in ("v1", "v3"))
+    graphs = compare(write("graphs.yaml", after), write("graphs/all.yaml", before))
+    one_overlay, all_overlays = (
+        large_inputs.write_environments(folder, ENVIRONMENTS, edited, MODELS, edited_models=1)[1:]
+        for edited in (1, ENVIRONMENTS)
+    )
     routes, private = list_dump_cases("gateway_api")
     istio_routes, istio_private = list_dump_cases("istio")
     return {
         "one": ["preview", *one],
         "edit": ["preview", *edit],
+        "check_edit": ["check", *edit],
+        "graphs": ["preview", *graphs],
+        "one_overlay": ["preview", *one_overlay],
+        "all_overlays": ["preview", *all_overlays],
         "routes": routes,
         "preview": ["preview", *private],
         "check": ["check", *private],
@@ -87,16 +102,19 @@ def run(count: int) -> dict[str, float]:
     released = releases.ensure_checkout(releases.LATEST)
     for checkout in (released, releases.ROOT):
         releases.compile_package(checkout)
+    compared = ("one", "edit", *_SLOW_CASES)
     with tempfile.TemporaryDirectory() as name:
         cases = write_inputs(Path(name), count)
         runs = {case: (releases.ROOT, words) for case, words in cases.items()}
-        runs |= {f"{case}_released": (released, cases[case]) for case in ("one", "edit")}
-        cpu = commands.measure_fastest(runs, ROUNDS)
+        runs |= {f"{case}_released": (released, cases[case]) for case in compared}
+        slow = {case: runs.pop(case) for case in tuple(runs) if case.startswith(_SLOW_CASES)}
+        cpu = commands.measure_fastest(runs, ROUNDS) | commands.measure_fastest(slow, SLOW_ROUNDS)
     return {
         **cpu,
         "readme_to_release": measure_readme_ratio(released),
         "istio_to_routes": cpu["istio"] / cpu["istio_routes"],
-        **{f"{case}_to_release": cpu[case] / cpu[f"{case}_released"] for case in ("one", "edit")},
+        **{f"{case}_to_release": cpu[case] / cpu[f"{case}_released"] for case in compared},
+        "one_overlay_to_all": cpu["one_overlay"] / cpu["all_overlays"],
         **{f"{case}_to_routes": cpu[case] / cpu["routes"] for case in ("preview", "check", "json")},
     }
 

@@ -65,6 +65,20 @@ def build_gateway(installation, name, **status):
     return {**next(obj for obj in stored if obj["metadata"]["name"] == name), "status": status}
 
 
+def list_manifests(pairs, first_model):
+    """Return what a repository would have for the cluster of `start`."""
+    installation = installations.GATEWAY_API
+    manifests = [
+        obj for obj in installation.build_objects() if obj["kind"] in ("Gateway", "Service")
+    ]
+    manifests += (*installation.build_domain_config(), *PREREQUISITES)
+    for index in range(pairs):
+        suffix, model = f"x{index:04}", "v1" if index else first_model
+        manifests += (build_service(f"a{suffix}", model), build_service(f"b{suffix}"))
+        manifests.append(build_graph(suffix))
+    return json.loads(json.dumps(manifests))  # without shared parts, which YAML would alias
+
+
 def list_unrelated_changes(installation):
     """Return manifests on which the result of no service depends."""
     other, address = {"app": "database"}, [{"type": "IPAddress", "value": "10.9.9.9"}]

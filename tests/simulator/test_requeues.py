@@ -1,12 +1,17 @@
 """A change reconciles only what it can affect, and nothing that it affects is left out."""
 
 import random
+from dataclasses import replace
 
 import pytest
 
 from ingressctl.api.refs import ref_of
+from ingressctl.cluster.controller.gateway_probe import GatewayProber
 from tests import tiers
 from tests.simulator import crowded_namespace as crowd
+from tests.simulator import installations
+from tests.simulator.cluster import Cluster
+from tests.simulator.manifests import PREREQUISITES
 
 STEPS = 30
 
@@ -19,6 +24,24 @@ def test_a_change_reconciles_only_the_objects_that_depend_on_it(installation):
         for name, manifest in crowd.list_edits().items():
             reconciled = crowd.count_reconciles(cluster, manifest)
             assert {ref.name[1:] for ref in reconciled} == {"x0000"}, name
+
+
+def test_a_gateways_new_address_is_probed_for_a_service_that_reads_nothing_else_of_it(monkeypatch):
+    probed = set()
+    monkeypatch.setattr(
+        GatewayProber,
+        "after_write",
+        lambda prober, _obj, result, *_, **__: probed.update(prober._list_probes(result)),
+    )
+    options = replace(installations.GATEWAY_API.options, probes={installations.PUBLIC_GATEWAY: ""})
+    installation = replace(installations.GATEWAY_API, options=options)
+    with Cluster(installation) as cluster:
+        cluster.apply(*PREREQUISITES, crowd.build_service("plain", canary=[]))
+        cluster.settle()
+        addresses = [{"type": "IPAddress", "value": "10.9.9.1"}]
+        cluster.apply(crowd.build_gateway(installation, "public", addresses=addresses))
+        cluster.settle()
+    assert {probe.address for probe in probed} == {"10.9.9.1:80"}
 
 
 def draw_pods(rng):

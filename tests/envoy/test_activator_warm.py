@@ -9,6 +9,7 @@ import time
 import aiohttp
 import grpc
 import pytest
+from aiohttp import web
 
 from ingressctl.dataplane.activator.in_cluster.warm import routes, xds_server
 from ingressctl.extensions.serving.activator import affinity
@@ -113,6 +114,24 @@ async def test_a_warm_request_reaches_the_pod_as_the_activator_would_send_it():
         await rig.put(build_private_service(1), config)
         seen = await compare({"Host": "b.example.com", "K-Original-Host": "mapped.example.com"})
         assert (seen["host"], seen["k-passthrough-lb"]) == (f"{NAME}-private.{NAMESPACE}", "true")
+
+
+async def test_only_the_connection_of_a_stream_is_closed_after_its_response():
+    async def respond(request):
+        return web.Response(headers={"Content-Type": request.query["type"]})
+
+    expected = {
+        "text/event-stream; charset=utf-8": "close",
+        "audio/wav": "close",
+        "text/html": None,
+    }
+    async with run_pod() as pod, run_activator(build_revision(), build_slice(pod.address)) as rig:
+        await rig.warm_up()
+        pod.handler = respond
+        for kind, connection in expected.items():
+            options = {"params": {"type": kind}, "headers": name_revision()}
+            async with rig.session.get(rig.url, **options) as response:
+                assert response.headers.get("Connection") == connection
 
 
 @pytest.mark.slow

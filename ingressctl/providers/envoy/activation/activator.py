@@ -12,12 +12,15 @@ from collections.abc import Iterable, Mapping
 from envoy.config.cluster.v3 import cluster_pb2
 from envoy.config.listener.v3 import listener_pb2
 from envoy.config.route.v3 import route_components_pb2, route_pb2
+from envoy.extensions.common.matching.v3.extension_matcher_pb2 import ExtensionWithMatcher
+from envoy.extensions.filters.common.matcher.action.v3.skip_action_pb2 import SkipFilter
 from envoy.extensions.filters.http.ext_proc.v3 import ext_proc_pb2
 from envoy.extensions.filters.http.router.v3 import router_pb2
 from envoy.extensions.filters.network.http_connection_manager.v3 import (
     http_connection_manager_pb2 as manager,
 )
 from envoy.extensions.upstreams.http.v3.http_protocol_options_pb2 import HttpProtocolOptions
+from envoy.type.matcher.v3.http_inputs_pb2 import HttpResponseHeaderMatchInput
 
 from ingressctl.core.model import COMMAND_HEADER
 from ingressctl.extensions.autoscaling import interface
@@ -145,8 +148,22 @@ def build_connection_manager(
     backpressure.set_windows(http.http2_protocol_options)
     for name, config in (
         *processors.items(),
-        (names.STREAM_FILTER, scripts.build_stream_filter()),
+        (names.STREAM_FILTER, _build_stream_filter()),
         ("router", router_pb2.Router(suppress_envoy_headers=True)),
     ):
         http.http_filters.add(name=name).typed_config.Pack(config, deterministic=True)
     return http
+
+
+def _build_stream_filter() -> ExtensionWithMatcher:
+    """Return the stream filter, skipped for other responses, because starting Lua is expensive."""
+    result = ExtensionWithMatcher(extension_config={"name": names.STREAM_FILTER})
+    result.extension_config.typed_config.Pack(scripts.build_stream_filter(), deterministic=True)
+    case = result.xds_matcher.matcher_list.matchers.add(on_match={"action": {"name": "skip"}})
+    case.on_match.action.typed_config.Pack(SkipFilter())
+    is_stream = case.predicate.not_matcher.single_predicate
+    is_stream.input.name = "content-type"
+    is_stream.input.typed_config.Pack(HttpResponseHeaderMatchInput(header_name="content-type"))
+    is_stream.value_match.safe_regex.regex = scripts.STREAM_TYPES
+    is_stream.value_match.safe_regex.google_re2.SetInParent()
+    return result

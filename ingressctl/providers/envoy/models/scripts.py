@@ -20,6 +20,9 @@ from ingressctl.providers.envoy import names
 METADATA = "ingressctl.models"
 """The namespace of the dynamic metadata that the scripts write."""
 
+STREAM_TYPES = "(text/event-stream|audio/).*"
+"""Matches every Content-Type on which streams.lua acts."""
+
 
 class Script(NamedTuple):
     """A concatenation of files, because Envoy's Lua cannot load modules over xDS."""

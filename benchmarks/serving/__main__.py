@@ -17,7 +17,7 @@ import aiohttp
 from benchmarks import isolation
 from benchmarks.controller import log_figures, log_progress
 from benchmarks.output import print_figures
-from benchmarks.serving import services, stacks
+from benchmarks.serving import activator_load, services, stacks
 from benchmarks.serving.measurements import Figures, Measurements
 from benchmarks.serving.stacks import Stack
 from e2e.bed import programs
@@ -36,7 +36,6 @@ RATIOS = {
     "limited_rps_ratio": "limited_rps",
     "queued_cpu_ratio": "queued_cpu_ms",
     "queued_rps_ratio": "queued_rps",
-    "bare_rps_ratio": "bare_rps",
     "memory_ratio": "memory_mib",
     "fill_ratio": "fill_seconds",
 }
@@ -52,20 +51,19 @@ async def measure(bed: Bed, stack: Stack, address: str, options: argparse.Namesp
         measurements = Measurements(bed, stack, api, gateway)
         figures = await measurements.time_cold_starts(options.cold_starts)
         figures |= await measurements.count_hops()
-        figures |= await measurements.load_activator(address)
-        log_figures(figures)
+        loads = await activator_load.measure(bed, api) if stack is stacks.KNATIVE else {}
+        log_figures(figures | loads)
         if options.size:
             figures |= await measurements.fill(options.size)
             log_figures(figures)
-    return figures
+    return {f"{stack.name}_{name}": value for name, value in figures.items()} | loads
 
 
 def run_stack(stack: Stack, logs: Path, options: argparse.Namespace) -> Figures:
     """Install and measure one stack on a new cluster. Raises UnavailableError."""
     log_progress(f"installing {stack.name}")
     with stacks.start_cluster(logs / stack.name, services.IMAGES) as bed:
-        figures = asyncio.run(measure(bed, stack, stack.install(bed, stacks.SIMULATED), options))
-    return {f"{stack.name}_{name}": value for name, value in figures.items()}
+        return asyncio.run(measure(bed, stack, stack.install(bed, stacks.SIMULATED), options))
 
 
 def run(options: argparse.Namespace) -> Figures:
@@ -78,14 +76,8 @@ def run(options: argparse.Namespace) -> Figures:
     for ratio, name in RATIOS.items():
         if all(f"{stack}_{name}" in figures for stack in STACKS):
             figures[ratio] = figures[f"ingressctl_{name}"] / figures[f"knative_{name}"]
-    if "bare_rps_ratio" in figures:
-        # The stacks run minutes apart. The same bare Envoys show how the machine's speed changed.
-        slowdown = figures["ingressctl_bare_cpu_ms"] / figures["knative_bare_cpu_ms"]
-        for load in ("warm", "limited", "queued"):
-            figures[f"{load}_rps_ratio"] /= figures["bare_rps_ratio"]
-            figures[f"{load}_cpu_ratio"] /= slowdown
     if "knative_warm_cpu_ms" in figures:
-        figures["bare_cpu_ratio"] = figures["knative_bare_cpu_ms"] / figures["knative_warm_cpu_ms"]
+        figures["bare_cpu_ratio"] = figures["bare_cpu_ms"] / figures["knative_warm_cpu_ms"]
     return figures
 
 

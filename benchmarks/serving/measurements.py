@@ -11,13 +11,11 @@ from typing import Any, NamedTuple
 
 import aiohttp
 
-from benchmarks.router import load
-from benchmarks.serving import bare_envoy, services, stacks
+from benchmarks.serving import services, stacks
 from benchmarks.serving.stacks import Stack
 from e2e.bed.bed import Bed
 from e2e.knative import client
 from e2e.scale import cluster, processes
-from ingressctl.api.knative import ports
 from ingressctl.cluster.client.rest import RestClient
 
 Figures = dict[str, float]
@@ -25,9 +23,6 @@ Figures = dict[str, float]
 LOAD_SECONDS = (1.0, 2.0)
 """The range of a model's load time, which varies so that no polling interval is favored."""
 WARM_REQUESTS = 500
-CONNECTIONS = 32
-ROUNDS = 10
-TURN_SECONDS = 2
 SETTLE_SECONDS = 5
 IDLE_SECONDS = 30
 
@@ -38,13 +33,6 @@ class _Start(NamedTuple):
     after_probe: float
     after_listening: float
     overhead: float
-
-
-class _Target(NamedTuple):
-    """Where to send load, and the processes whose CPU time counts."""
-
-    address: bare_envoy.Address
-    pids: list[int]
 
 
 class Measurements:
@@ -95,29 +83,6 @@ class Measurements:
             figures[f"{mode}_p50_ms"] = _median_ms(seconds)
         return figures
 
-    async def load_activator(self, address: str) -> Figures:
-        """Saturate one pod through the gateway at `address` and the activator.
-
-        The limit of `limited` is never reached, and most requests of `queued` wait for a slot. Two
-        bare Envoys in front of the warm pod show what the machine can do at that time.
-        """
-        limits = {"warm": 0, "limited": 2 * CONNECTIONS, "queued": CONNECTIONS // 8}
-        scaling = {"min-scale": "1", "max-scale": "1", "target-burst-capacity": "-1"}
-        built = {name: services.build(name, scaling) for name in limits}
-        for name, service in built.items():
-            service["spec"]["template"]["spec"]["containerConcurrency"] = limits[name]
-        await services.deploy(self._api, built.values())
-        activator = self._stack.components["activator"]
-        pids = await asyncio.to_thread(stacks.list_processes, self._bed, *activator)
-        targets = dict.fromkeys(limits, _Target((address, 80), pids))
-        _, pod = stacks.find_pod(self._bed, client.NAMESPACE, "warm-v1-deployment")
-        logs = self._bed.logs
-        with (
-            bare_envoy.run((pod, ports.HTTP), logs / "bare-activator.log") as (bare, pid),
-            bare_envoy.run(bare, logs / "bare-gateway.log") as (gateway, _),
-        ):
-            return await _saturate_in_turns(targets | {"bare": _Target(gateway, [pid])})
-
     async def fill(self, size: int) -> Figures:
         """Create `size` Services at zero, then measure the resting control plane."""
         began = time.monotonic()
@@ -165,30 +130,6 @@ class Measurements:
         headers = {"Host": client.get_public_host(name)}
         async with self._gateway.get("/", headers=headers, raise_for_status=True) as response:
             return await response.json(content_type=None)
-
-
-async def _saturate_in_turns(targets: dict[str, _Target]) -> Figures:
-    """Load the targets in short turns, so that a change in the machine's speed affects all."""
-    for name, target in targets.items():
-        await _saturate(name, target, SETTLE_SECONDS)
-    turns: dict[str, list[Figures]] = {name: [] for name in targets}
-    for name in list(targets) * ROUNDS:
-        turns[name].append(await _saturate(name, targets[name], TURN_SECONDS))
-    figures: Figures = {}
-    for name, results in turns.items():
-        figures[f"{name}_cpu_ms"] = statistics.mean(result["cpu_ms"] for result in results)
-        figures[f"{name}_rps"] = statistics.mean(result["rps"] for result in results)
-        figures[f"{name}_errors"] = sum(result["errors"] for result in results)
-    return figures
-
-
-async def _saturate(name: str, target: _Target, seconds: float) -> Figures:
-    """Send load to a Service, and add the CPU time per request to the load generator's figures."""
-    request = f"GET / HTTP/1.1\r\nHost: {client.get_public_host(name)}\r\n\r\n".encode()
-    used = sum(map(processes.read_cpu_seconds, target.pids))
-    result = await load.send_load(target.address, request, CONNECTIONS, seconds)
-    used = sum(map(processes.read_cpu_seconds, target.pids)) - used
-    return result | {"cpu_ms": used * 1000 / result["requests"]}
 
 
 def _median_ms(seconds: Iterable[float]) -> float:

@@ -15,7 +15,7 @@ from pathlib import Path
 from typing import Any
 
 from e2e import charts
-from e2e.addons import knative
+from e2e.addons import chart, knative, manifests
 from e2e.bed import bed as beds
 from e2e.bed import gateways, helm, programs
 from e2e.bed.bed import Bed
@@ -103,6 +103,25 @@ def start_cluster(logs: Path, images: Mapping[str, Sequence[str]]) -> Iterator[B
         pods.start()
         bed.processes.append(pods)
         yield bed
+
+
+@contextlib.contextmanager
+def add_activator(bed: Bed) -> Iterator[None]:
+    """Run ingressctl's activator beside Knative. No route leads to it."""
+    values = helm.load_values("scale-to-zero")
+    values["knativeServing"]["activator"] = {"replicas": 1}
+    manifests.apply(
+        bed,
+        (
+            obj
+            for obj in chart.render(values)
+            if obj["metadata"].get("labels", {}).get("app.kubernetes.io/component") == "activator"
+        ),
+    )
+    manifests.wait_for_deployments(bed, charts.NAMESPACE)
+    yield
+    namespace, name = INGRESSCTL.components["activator"]
+    bed.kubectl("delete", "deployment", name, "-n", namespace)
 
 
 def find_pod(bed: Bed, namespace: str, deployment: str) -> tuple[str, str]:

@@ -16,10 +16,15 @@ from e2e.bed.bed import Bed
 
 def install(bed: Bed, values: Mapping[str, Any], namespace: str = charts.NAMESPACE) -> None:
     """Apply a release and wait for its pods. Call `charts.make_namespaces` first."""
+    manifests.apply(bed, render(values, namespace))
+    manifests.wait_for_deployments(bed, namespace)
+
+
+def render(values: Mapping[str, Any], namespace: str = charts.NAMESPACE) -> list[manifests.Object]:
+    """Return the objects of a release."""
     text = json.dumps(helm.template(values, namespace=namespace), default=str)
     # Pods share the host's files, so a volume at /tmp could hide this checkout.
-    manifests.apply(bed, json.loads(text.replace("/tmp", "/var/tmp")))
-    manifests.wait_for_deployments(bed, namespace)
+    return list(json.loads(text.replace("/tmp", "/var/tmp")))
 
 
 def check_controllers(bed: Bed) -> None:

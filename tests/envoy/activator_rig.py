@@ -79,6 +79,9 @@ def build_network_config(**data):
     return {"apiVersion": "v1", "kind": "ConfigMap", "metadata": metadata, "data": data}
 
 
+NO_PROBES = build_network_config(mesh_compatibility_mode="disabled")
+
+
 def build_public_endpoints(*ips):
     return {
         "apiVersion": "v1",
@@ -124,6 +127,14 @@ class QueueProxy:
 def is_warm(seen):
     """Return whether a request that a pod described came without the activator."""
     return "/" in seen["headers"]["x-ingressctl-activator-request"]
+
+
+async def echo_websocket(request):
+    channel = web.WebSocketResponse()
+    await channel.prepare(request)
+    async for message in channel:
+        await channel.send_str(message.data)
+    return channel
 
 
 async def crash(request):
@@ -307,3 +318,56 @@ async def run_command(*objects, flags=()):
         rig.ports = {name: allocate_port() for name in ("health", "metrics", "stats")}
         async with run_process(rig, *flags):
             yield rig
+
+
+class Totals:
+    """The sums of an activator's reports, as the autoscaler receives them."""
+
+    def __init__(self):
+        self.requests = self.seconds = self.periods = 0
+        self.latest = None
+
+    async def add_up(self, read):
+        while True:
+            report = await read()
+            if report.kind != "snapshot":
+                self.requests += sum(stat.requests for stat in report.stats)
+            if report.kind == "period":
+                self.seconds += sum(stat.concurrency for stat in report.stats) * report.seconds
+                self.latest = report.stats[0] if report.stats else None
+                self.periods += 1
+
+    async def wait_for_periods(self, count):
+        end = self.periods + count
+        await eventually("periods end", lambda: self.periods >= end)
+
+    async def wait_for_requests(self, count):
+        await eventually("the requests are reported", lambda: self.requests >= count)
+        await self.wait_for_periods(1)
+        assert self.requests == count
+
+    async def wait_for_active(self, count):
+        await eventually(
+            f"{count} requests are open",
+            lambda: count == (self.latest.active if self.latest else 0),
+        )
+
+
+@contextlib.asynccontextmanager
+async def add_up_reports(rig):
+    async with rig.watch_stats() as read:
+        totals = Totals()
+        task = asyncio.create_task(totals.add_up(read))
+        try:
+            yield totals
+        finally:
+            task.cancel()
+            await asyncio.gather(task, return_exceptions=True)
+
+
+async def start_blocked(rig, pod, count, **options):
+    """Start requests that stay open until the pod's gate opens."""
+    pod.gate.clear()
+    expected, tasks = pod.active + count, [rig.start(**options) for _ in range(count)]
+    await eventually("the requests reach the pod", lambda: pod.active == expected)
+    return tasks

@@ -7,7 +7,6 @@ import asyncio
 import aiohttp
 import grpc
 import pytest
-from aiohttp import web
 
 from ingressctl.extensions.serving.activator.stats_stream import Report, Stat
 from tests.apiserver.replica import TIMEOUT_SECONDS, eventually
@@ -21,6 +20,7 @@ from tests.envoy.activator_rig import (
     build_revision,
     build_slice,
     crash,
+    echo_websocket,
     name_revision,
     run_activator,
     run_command,
@@ -142,14 +142,6 @@ async def test_a_response_must_start_and_finish_in_time():
             await rig.send(headers=strict)
         assert await late == (504, f"{REVISION}: request timeout (5s): the response did not start")
         assert await long == (200, "token\n" * 55)
-
-
-async def echo_websocket(request):
-    channel = web.WebSocketResponse()
-    await channel.prepare(request)
-    async for message in channel:
-        await channel.send_str(message.data)
-    return channel
 
 
 @pytest.mark.parametrize("protocol", ["http1", "h2c"])

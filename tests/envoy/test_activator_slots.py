@@ -16,18 +16,20 @@ from ingressctl.extensions.serving.activator import affinity
 from tests.apiserver.replica import TIMEOUT_SECONDS, eventually
 from tests.envoy.activator_rig import (
     LOOPBACK,
+    NO_PROBES,
+    add_up_reports,
     build_public_endpoints,
     build_revision,
     build_slice,
+    echo_websocket,
     is_warm,
     name_revision,
     run_activator,
     run_command,
     run_pod,
+    start_blocked,
 )
 from tests.envoy.grpc_pod import REVISION, run_grpc_pod, stream_tokens
-from tests.envoy.test_activator import echo_websocket
-from tests.envoy.test_activator_warm import NO_PROBES, add_up_reports, start_blocked
 
 
 def balance_connections(bootstrap):

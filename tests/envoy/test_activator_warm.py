@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import asyncio
-import contextlib
 import time
 
 import aiohttp
@@ -18,6 +17,8 @@ from tests.envoy.activator_rig import (
     LOOPBACK,
     NAME,
     NAMESPACE,
+    NO_PROBES,
+    add_up_reports,
     build_network_config,
     build_private_service,
     build_revision,
@@ -30,63 +31,9 @@ from tests.envoy.activator_rig import (
     run_envoy,
     run_pod,
     run_process,
+    start_blocked,
 )
 from tests.envoy.grpc_pod import REVISION, run_grpc_pod, stream_tokens
-
-NO_PROBES = build_network_config(mesh_compatibility_mode="disabled")
-
-
-class Totals:
-    """The sums of an activator's reports, as the autoscaler receives them."""
-
-    def __init__(self):
-        self.requests = self.seconds = self.periods = 0
-        self.latest = None
-
-    async def add_up(self, read):
-        while True:
-            report = await read()
-            if report.kind != "snapshot":
-                self.requests += sum(stat.requests for stat in report.stats)
-            if report.kind == "period":
-                self.seconds += sum(stat.concurrency for stat in report.stats) * report.seconds
-                self.latest = report.stats[0] if report.stats else None
-                self.periods += 1
-
-    async def wait_for_periods(self, count):
-        end = self.periods + count
-        await eventually("periods end", lambda: self.periods >= end)
-
-    async def wait_for_requests(self, count):
-        await eventually("the requests are reported", lambda: self.requests >= count)
-        await self.wait_for_periods(1)
-        assert self.requests == count
-
-    async def wait_for_active(self, count):
-        await eventually(
-            f"{count} requests are open",
-            lambda: count == (self.latest.active if self.latest else 0),
-        )
-
-
-@contextlib.asynccontextmanager
-async def add_up_reports(rig):
-    async with rig.watch_stats() as read:
-        totals = Totals()
-        task = asyncio.create_task(totals.add_up(read))
-        try:
-            yield totals
-        finally:
-            task.cancel()
-            await asyncio.gather(task, return_exceptions=True)
-
-
-async def start_blocked(rig, pod, count, **options):
-    """Start requests that stay open until the pod's gate opens."""
-    pod.gate.clear()
-    expected, tasks = pod.active + count, [rig.start(**options) for _ in range(count)]
-    await eventually("the requests reach the pod", lambda: pod.active == expected)
-    return tasks
 
 
 async def test_a_warm_request_reaches_the_pod_as_the_activator_would_send_it():

@@ -121,13 +121,16 @@ class Gateway:
         for request, tag, port in self.list_tagged_requests():
             assert set(await self.send_many(request, 3)) == {(tag, port, None)}, request
             assert self.predict(request) == {get_service(tag): 100}, request
+        unknown = {"Host": self.get_host(), "knative-serving-tag": "blue2"}
+        async with self.client.post(self.url, headers=unknown) as response:
+            assert not response.ok
 
     async def check_split_and_mirror(self):
-        """No tag, an unknown tag and cookies that select nothing all follow the split."""
+        """No tag, an empty tag and cookies that select nothing all follow the split."""
         path, counts = f"/{uuid.uuid4()}", Counter()
         for headers in (
             {},
-            {"knative-serving-tag": "blue2"},
+            {"knative-serving-tag": ""},
             {"cookie": f"{COOKIE}=dark"},
             {"cookie": f"x{COOKIE}=blue; {COOKIE}=blue2"},
         ):

@@ -729,7 +729,7 @@ Example: A bad canary was set to 0%. The next commit fixes the model and removes
 `canaryTrafficPercent`, so the bad revision gets 100% while the fix starts.
 
 Fix: Keep `canaryTrafficPercent` at 0 until the new revision is ready, and raise it in a second
-change. This is not needed if ingressctl's controller runs under `--compat better`.
+change. ingressctl's controller makes the edit safe by itself, unless you pass `--compat kserve`.
 """
 
 GRACE_PERIOD_CUTS_REQUESTS = define(

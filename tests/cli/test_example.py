@@ -131,3 +131,8 @@ def test_each_example_passes_check_or_is_a_mistake(copy, monkeypatch, name):
 def test_no_two_examples_share_a_name():
     names = [Path(name).name for name in MANIFESTS]
     assert sorted(names) == sorted(set(names))
+
+
+def test_compare_names_a_missing_file_as_such(example):
+    done = run("canary", "iris", "compare", "-d", "@absent.jsonl")
+    assert (done.code, "check the path" in done.err) == (2, True)

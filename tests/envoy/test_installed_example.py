@@ -88,7 +88,16 @@ async def test_all_commands_agree(folder):
     async with run_up(folder, servers) as address:
         assert await read_variants(address, 20, {"Knative-Serving-Tag": "blue"}) == {"blue": 20}
         untagged = await read_variants(address, 400, {})
+        curl = [
+            *shlex.split(tags.splitlines()[1]),
+            "--noproxy",
+            "*",
+            "--connect-to",
+            f"::{address}",
+        ]
+        tagged = await asyncio.to_thread(subprocess.check_output, curl, text=True)
         compare = ("canary", "iris", "compare", "-d", "@requests.jsonl", "--gateway", address)
         report = await asyncio.to_thread(run_quietly, *compare, code=1)
     assert 8 <= untagged["blue"] <= 80  # 40 are expected, with a standard deviation of 6
+    assert tagged.endswith('{"predictions": [1]}\n')
     assert "6 of 8 responses agree" in report

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from ingressctl.api.kserve.inferenceservices import PREVIOUS_TAG, TAG_ANNOTATION
 from ingressctl.api.refs import annotations_of
-from ingressctl.cli.canary.target import Target
+from ingressctl.cli.canary.target import UP_ADDRESS, Target
 from ingressctl.cli.output import describe_format
 from ingressctl.cli.output.console import Printer
 from ingressctl.plan.describe import tag_routes
@@ -25,6 +25,12 @@ def show(service: Target, output_format: str, printer: Printer) -> None:
             f"notice: no request selects the new revision of {service.ref}; the tag latest needs "
             f'the annotation {TAG_ANNOTATION}: "true"'
         )
+    if not service.context.on_cluster and any(map(_is_plain_http, tags)):
+        printer.print_lines([f"# to reach `ingressctl up`, add --connect-to ::{UP_ADDRESS}"])
+
+
+def _is_plain_http(tag: tag_routes.TagRoute) -> bool:
+    return tag.scheme == "http" and not (tag.grpc_method or tag.is_local)
 
 
 def _lacks_latest(tags: tuple[tag_routes.TagRoute, ...]) -> bool:

@@ -19,6 +19,9 @@ from ingressctl.plan.describe.inspector import Description
 from ingressctl.plan.routing.effective_state import EffectiveState
 from ingressctl.sources import registry
 
+UP_ADDRESS = "127.0.0.1:8080"
+"""The default address of `ingressctl up`, which serves a service of files."""
+
 
 class Target(Record):
     """The service as it is written, before defaulting, and the command's inputs."""

@@ -13,13 +13,14 @@ from ingressctl.cli import bundled_files, diagnostics, options
 from ingressctl.cli.exit_status import CommandError
 from ingressctl.plan.manifests import yaml_writer
 
-_SERVER, _REQUESTS = "iris_server.py", "requests.jsonl"
+_SERVER, _INPUT, _REQUESTS = "iris_server.py", "input.json", "requests.jsonl"
 _LOCAL_FILES = (
     "canary.yaml",
     "deployed/stable.yaml",
     "deployed/config.yaml",
     ".ingressctl.yaml",
     _SERVER,
+    _INPUT,
     _REQUESTS,
 )
 _TUTORIAL_NAMESPACE = "tutorial"
@@ -74,7 +75,7 @@ def _read_tutorial() -> dict[str, str]:
         "iris.yaml": _read("iris.yaml", "tutorial"),
         "iris-canary.yaml": _read("iris-canary.yaml", "tutorial"),
         "setup.yaml": "---\n".join(map(yaml_writer.dump, (namespace, code))),
-        "input.json": _read("input.json", "tutorial"),
+        _INPUT: _read(_INPUT),
         _REQUESTS: _read(_REQUESTS),
     }
 

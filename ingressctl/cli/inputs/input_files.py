@@ -223,7 +223,9 @@ def _validate_flags(input_flags: options.InputFlags, *, need_files: bool) -> Non
         raise CommandError.of("-f and -k cannot be used together", "pass only one of them")
     if need_files and not input_flags.has_files:
         raise CommandError.of(
-            "no input specified", "pass files with -f, or a kustomization with -k"
+            "no input specified",
+            "pass files with -f, or a kustomization with -k; in a folder with .ingressctl.yaml, "
+            "such as the one that `ingressctl example` writes, neither is needed",
         )
 
 

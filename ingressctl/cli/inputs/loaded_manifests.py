@@ -194,7 +194,7 @@ class LoadedManifests:
 
     def report_skipped(self) -> Iterator[Diagnostic]:
         """Yield one notice for each sort of skipped file."""
-        ranks = {name: rank for name, rank in self.skipped.items() if not _is_project_file(name)}
+        ranks = {name: rank for name, rank in self.skipped.items() if not _is_own_file(name)}
         if names := list(ranks):
             count = f"{len(names)} files that are not manifests"
             count = count if names[1:] else "1 file that is not a manifest"
@@ -208,8 +208,9 @@ class LoadedManifests:
             yield Diagnostic(text, "add it to resources, or pass it with -f", Origin("inputs"))
 
 
-def _is_project_file(name: str) -> bool:
-    return os.path.basename(name) == project_file.NAME
+def _is_own_file(name: str) -> bool:
+    """Return whether a file is the project's settings, or the body that printed requests send."""
+    return os.path.basename(name) in (project_file.NAME, "input.json")
 
 
 def _format_files(ranks: Mapping[str, int]) -> str:

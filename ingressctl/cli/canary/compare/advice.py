@@ -35,7 +35,7 @@ def bypasses_transformer(state: Description, side: Side) -> bool:
 
 
 def explain_setup(
-    report: Report, state: Description, endpoint: Endpoint, first: Request
+    report: Report, state: Description, endpoint: Endpoint, first: Request, *, expects_up: bool
 ) -> Problem | None:
     """Return the likely mistake if the stable version answered no request."""
     cause, side = report.verdict.cause, report.sides[0]
@@ -44,7 +44,10 @@ def explain_setup(
     stable, canary = report.tally.sides
     remedy = _REMEDIES[cause]
     if cause is Cause.UNREACHABLE:
-        remedy = _describe_private_access(side) if side.route.is_local else remedy
+        if expects_up:
+            remedy = "start `ingressctl up`, or pass its port as in --gateway 127.0.0.1:8081"
+        elif side.route.is_local:
+            remedy = _describe_private_access(side)
         who = f"{side.tag} does not respond" if canary.has_responded else "neither version responds"
         return Problem(f"{who} at {endpoint.origin}: {stable.last_failure}", remedy)
     if cause in (Cause.BODY, Cause.UNAVAILABLE) and _has_only_http2_ports(state, side):

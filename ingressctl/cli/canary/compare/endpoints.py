@@ -8,15 +8,12 @@ from ingressctl.api.formats.mappings import get_text
 from ingressctl.cli import gateway_flags
 from ingressctl.cli.canary.compare.flags import CompareFlags
 from ingressctl.cli.canary.compare.sides import Side
-from ingressctl.cli.canary.target import Target
+from ingressctl.cli.canary.target import UP_ADDRESS, Target
 from ingressctl.cli.exit_status import CommandError
 from ingressctl.cli.tracing import request_flags
 from ingressctl.cluster.rollouts.comparison.sender import Endpoint
 from ingressctl.plan.describe.inspector import Description
 from ingressctl.sources import registry
-
-LOCAL_GATEWAY = "127.0.0.1:8080"
-"""The default address of `ingressctl up`."""
 
 
 def parse_headers(flags: CompareFlags) -> dict[str, str]:
@@ -43,7 +40,7 @@ def build(target: Target, side: Side, state: Description, flags: CompareFlags) -
     if route.header:
         headers[route.header] = route.tag
     # Without a cluster the host is only a prediction, which must not receive credentials.
-    address = flags.gateway or (route.host if on_cluster else LOCAL_GATEWAY)
+    address = flags.gateway or (route.host if on_cluster else UP_ADDRESS)
     is_tls = bool(flags.cacert) or (on_cluster and route.scheme == "https")
     remedy = "pass credentials with -H, and a path with --path"
     origin = gateway_flags.parse_address(address, "https" if is_tls else "http", remedy)

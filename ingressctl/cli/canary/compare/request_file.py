@@ -18,6 +18,7 @@ from ingressctl.api.comparison.json_stream import FORMATS
 from ingressctl.api.comparison.requests import Request, RequestError
 from ingressctl.cli.exit_status import CommandError
 
+_CHECK_PATH = "check the path, which is relative to the current folder"
 _BUCKET_SCHEMES = ("s3://", "s3a://", "gs://", "abfs://")
 
 
@@ -65,7 +66,7 @@ class RequestFile:
                     self._counts[request.component] += 1
         except OSError as error:
             is_bucket = name.startswith(_BUCKET_SCHEMES)
-            remedy = "download the files, and pass their directory" if is_bucket else FORMATS
+            remedy = "download the files, and pass their directory" if is_bucket else _CHECK_PATH
             raise CommandError.of(f"cannot be read: {error.strerror}", remedy, name) from None
         except RequestError as error:
             is_file_name = name == "-d" and not data.lstrip().startswith(("{", "["))

@@ -110,7 +110,8 @@ def _compare(
     # A pass counts only if the tags led to the same models throughout.
     if on_cluster and result.verdict.result is Result.PASSED:
         _require_unchanged(selection, sides.get_fingerprint(state, pair))
-    problem = advice.explain_setup(result, state, addresses[0], next(iter(job.requests)))
+    first, expects_up = next(iter(job.requests)), not (on_cluster or flags.gateway)
+    problem = advice.explain_setup(result, state, addresses[0], first, expects_up=expects_up)
     try:
         if not problem or any(side.has_responded for side in result.tally.sides):
             report.print_report(result, output_format, printer)

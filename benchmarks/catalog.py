@@ -271,7 +271,6 @@ COLD_MODELS = {
 SERVING_FIGURES = (
     ("ready_p50_ms", "pod ready to first response, p50", "ms", ""),
     ("periodic_p50_ms", "the same with a periodic readiness probe", "ms", ""),
-    ("cold_p50_ms", "cold start with a simulated kubelet, p50", "ms", ""),
     ("proxy_p50_ms", "request through the activator, p50", "ms", ""),
     ("warm_cpu_ms", "warm requests, activator CPU for each", "ms", ""),
     ("warm_rps", "warm requests per second", "", ""),
@@ -630,7 +629,6 @@ BENCHMARKS = (
                 for key, label, unit, limit in SERVING_FIGURES
                 for name in ("ingressctl", "knative")
             ),
-            ("cold_ratio", "simulated cold start: ingressctl / Knative", "", "<= 0.5"),
             ("periodic_ratio", "periodic readiness probe: ingressctl / Knative", "", "<= 1"),
             (
                 "warm_rps_ratio",
@@ -658,10 +656,8 @@ BENCHMARKS = (
                 for model, label in COLD_MODELS.items()
                 for name in ("ingressctl", "knative")
             ),
-            *(
-                (f"{model}_ratio", f"{label}: ingressctl / Knative", "", "<= 1")
-                for model, label in COLD_MODELS.items()
-            ),
+            ("loading_ratio", "cold start: ingressctl / Knative", "", COST_RATIO),
+            ("probed_ratio", "the same with a periodic readiness probe", "", COST_RATIO),
             ("ingressctl_probed_probe_ms", "from listening to a periodic probe", "ms", "<= 50"),
         ),
         runs=1,
@@ -674,12 +670,6 @@ BENCHMARKS = (
             ("ingressctl_ready_p50_ms", "pod ready to first response: ingressctl, p50", "ms", ""),
             ("ready_ratio", "pod ready to first response: ingressctl / Knative", "", AS_RELEASED),
             ("periodic_ratio", "the same with a periodic readiness probe", "", "<= 1"),
-            (
-                "cold_ratio",
-                "cold start with a simulated kubelet: ingressctl / Knative",
-                "",
-                AS_RELEASED,
-            ),
             ("warm_cpu_ratio", "activator CPU per warm request: ingressctl / Knative", "", "<= 1"),
             ("bare_cpu_ratio", "the floor, a bare Envoy / Knative", "", ""),
             ("warm_rps_ratio", "warm requests per second: ingressctl / Knative", "", ">= 1"),

@@ -1,8 +1,8 @@
 """``python -m benchmarks.serving [N]``: compare ingressctl with Knative Serving.
 
 Each runs in turn on a new cluster, whose simulated kubelet runs pods as local processes. It
-measures cold starts, the request path, and the control plane's memory with N idle Services. Prints
-one JSON object.
+measures the end of a cold start, the request path, and the control plane's memory with N idle
+Services. Prints one JSON object.
 """
 
 from __future__ import annotations
@@ -29,7 +29,6 @@ STACKS = {stack.name: stack for stack in (stacks.INGRESSCTL, stacks.KNATIVE)}
 RATIOS = {
     "ready_ratio": "ready_p50_ms",
     "periodic_ratio": "periodic_p50_ms",
-    "cold_ratio": "cold_p50_ms",
     "warm_cpu_ratio": "warm_cpu_ms",
     "warm_rps_ratio": "warm_rps",
     "limited_cpu_ratio": "limited_cpu_ms",

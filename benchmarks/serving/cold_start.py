@@ -28,7 +28,7 @@ from benchmarks.output import print_figures
 from benchmarks.serving import services, stacks
 from benchmarks.serving.measurements import LOAD_SECONDS, SETTLE_SECONDS, Figures
 from benchmarks.serving.stacks import Images, Stack
-from e2e.bed import go_build, helm, http_checks, programs
+from e2e.bed import go_build, helm, http_checks, poll, programs
 from e2e.knative import client
 from e2e.node.images import builder, catalog
 from e2e.node.node import Node
@@ -40,6 +40,8 @@ REGISTRY = "registry.example.com"
 IMAGE = f"{REGISTRY}/timed-model:1"
 PAUSE_SECONDS = 1
 """The time in which the previous start's status updates end."""
+TIMEOUT_SECONDS = 25
+"""A revision's timeout is also the grace period of its pods, whose model ignores SIGTERM."""
 OVERLAP_SECONDS = 3
 """By then a pod runs, and its model only sleeps, so the next start need not wait for it."""
 
@@ -92,6 +94,20 @@ def ensure_images() -> Images:
     return Images({"image": image}, renamed, {"config-deployment": deployment})
 
 
+def wait_until_at_zero(node: Node) -> None:
+    """Wait until the idle Services have scaled to zero, and their first pods are gone.
+
+    They must have had a pod. Knative wakes a revision that never had one only at its next tick, up
+    to two seconds later, which is not what its users see.
+    """
+    poll.until(
+        "no model pod is left",
+        lambda: not node.list_pods("-n", client.NAMESPACE),
+        seconds=10 * TIMEOUT_SECONDS,
+        interval=2,
+    )
+
+
 async def record_milestones(api: aiohttp.ClientSession, group: str, kind: str, ends: _Ends) -> None:
     """Record when the phases of each Service end, until cancelled."""
     path = f"{group}/namespaces/{client.NAMESPACE}/{kind}?watch=1&resourceVersion=0"
@@ -122,7 +138,7 @@ async def time_start(
 
 
 async def time_starts(node: Node, address: str, count: int) -> Figures:
-    """Time `count` starts of each kind of model. One more start first pulls the images."""
+    """Time `count` starts of each kind of model, each of a Service of its own."""
     generator = random.Random(1)
     starts = [
         (f"{kind}-{number}", kind, generator.uniform(*model.load_seconds))
@@ -131,10 +147,13 @@ async def time_starts(node: Node, address: str, count: int) -> Figures:
     ]
     async with cluster.connect(node.kubeconfig) as rest:
         built = [
-            services.build(name, services.IDLE, load, image=IMAGE, **MODELS[kind].container)
+            services.build(name, {}, load, image=IMAGE, **MODELS[kind].container)
             for name, kind, load in starts
         ]
-        await services.deploy(rest, [services.build("pull", services.IDLE, image=IMAGE), *built])
+        for service in built:
+            service["spec"]["template"]["spec"]["timeoutSeconds"] = TIMEOUT_SECONDS
+        await services.deploy(rest, built)
+    await asyncio.to_thread(wait_until_at_zero, node)
     ends: _Ends = defaultdict(dict)
     timers = defaultdict(list)
     connector = aiohttp.TCPConnector(ssl=http_checks.create_admin_context(node.keys))
@@ -148,7 +167,6 @@ async def time_starts(node: Node, address: str, count: int) -> Figures:
             tasks.create_task(record_milestones(api, "/api/v1", "pods", ends)),
         )
         await asyncio.sleep(SETTLE_SECONDS)
-        await time_start(gateway, "pull", 0, ends)
         for name, kind, load in starts:
             # The kubelet polls each second, so starts must fall on every part of a second.
             await asyncio.sleep(PAUSE_SECONDS + generator.random())

@@ -28,11 +28,10 @@ IDLE_SECONDS = 30
 
 
 class _Start(NamedTuple):
-    """The seconds until the first response. `overhead` is all but the model's load time."""
+    """The seconds until the first response."""
 
     after_probe: float
     after_listening: float
-    overhead: float
 
 
 class Measurements:
@@ -56,7 +55,6 @@ class Measurements:
         return {
             "ready_p50_ms": _median_ms(start.after_probe for start in default),
             "listening_p50_ms": _median_ms(start.after_listening for start in default),
-            "cold_p50_ms": _median_ms(start.overhead for start in default),
             "periodic_p50_ms": _median_ms(start.after_listening for start in periodic),
         }
 
@@ -117,12 +115,9 @@ class Measurements:
         )
         await asyncio.sleep(SETTLE_SECONDS)
         starts = []
-        for name, seconds in loads.items():
-            began = time.monotonic()
+        for name in loads:
             times, now = await self._fetch(name), time.monotonic()
-            starts.append(
-                _Start(now - times["ready_at"], now - times["listening_at"], now - began - seconds)
-            )
+            starts.append(_Start(now - times["ready_at"], now - times["listening_at"]))
             await asyncio.sleep(0.5)
         return starts
 

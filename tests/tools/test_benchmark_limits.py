@@ -134,7 +134,7 @@ def test_each_benchmark_belongs_to_one_target():
 
 def test_the_default_benchmarks_measure_the_readmes_figures():
     keys = {key for benchmark in bench.select([]) for key, *_ in benchmark.rows}
-    assert keys >= {"one", "cold_ratio", "warm_rps_ratio", "limited_rps_ratio"}
+    assert keys >= {"one", "loading_ratio", "warm_rps_ratio", "limited_rps_ratio"}
 
 
 def test_every_goal_names_a_figure_with_a_limit():

@@ -50,12 +50,13 @@ def sanitize(text: str) -> str:
 def wrap_line(line: str, width: int, hanging: int = 4) -> list[str]:
     """Break a line between words, and indent the rest. Colors take no room.
 
-    A hint with a command stays whole, because a copy of the broken line would not run.
+    A hint stays whole up to the end of its command, because a copy of a broken one would not run.
     """
-    if hints.has_command(line):
-        return [line]
     plain = _COLOR_CODE.sub("", line)
     indent = " " * (len(plain) - len(plain.lstrip(" ")) + hanging)
+    if hints.has_command(line):
+        head, advice = hints.split_advice(line) if len(plain) > width else (line, "")
+        return [head, *(layout.wrap(indent + advice, width, indent) if advice else ())]
     first, *rest = layout.wrap(plain, width, indent) or [""]
     colored = line[: max((code.end() for code in _COLOR_CODE.finditer(line)), default=0)]
     start = _COLOR_CODE.sub("", colored)

@@ -19,6 +19,7 @@ _FLAGS = rf"(?: (?:-n|-o|--for) {_WORD}| --trace| --send| --watch| -A)*"
 _QUERY = rf"check|preview|(?:describe|get) {_WORD}|explain https?://{_WORD}|canary {_WORD} tags"
 _ON_CLUSTER = rf"probe|wait {_WORD}|canary {_WORD} (?:status|promote|abort)"
 _COMMAND = re.compile(rf"\bingressctl (?:(?P<query>{_QUERY})|{_ON_CLUSTER})(?![\w-]){_FLAGS}")
+_CLAUSE = re.compile(r"""(?:[^;'"]|'[^']*'|"[^"]*")*; """)
 _HINT = re.compile(r" *(?:help|notice): ")
 _CONTROLLER_FLAGS = (
     "setup",
@@ -57,6 +58,13 @@ class HintFlags(Record):
 def has_command(line: str) -> bool:
     """Return whether a line is a hint with a command to copy."""
     return bool(_HINT.match(line) and _COMMAND.search(line))
+
+
+def split_advice(line: str) -> tuple[str, str]:
+    """Split a hint after the clause that has its last command. Quoted text is not split."""
+    *_, command = _COMMAND.finditer(line)
+    clause = _CLAUSE.match(line, command.end())
+    return (line[: clause.end()].rstrip(), line[clause.end() :]) if clause else (line, "")
 
 
 def collect(

@@ -19,6 +19,7 @@ NOT_FOLLOWED = {
     r"^delete one of the definitions": "it edits files, not objects",
     r"^pass --model-host to up": "it is a flag of another command",
     r"^set reference-grants for": "it edits one entry of a YAML list in a ConfigMap",
+    r"in Istio's meshConfig$": "it edits istiod's settings, as retry-advice-never-clears does",
 }
 """The edits that the simulation cannot make, each with the reason."""
 

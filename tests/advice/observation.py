@@ -64,8 +64,8 @@ def observe(inputs):
         result = cli_runner.run("check", *files, "--against", against, *inputs.flags, "-o", "json")
     assert "error: unexpected" not in result.err, result.err
     # `check` traces the whole baseline, and then the whole result.
-    whole = [call.args for call in spy.call_args_list if len(call.args) + len(call.kwargs) == 3]
-    if result.code == 2 or not whole:
+    whole = [call.args for call in spy.call_args_list if len(call.args) == 3]
+    if result.code == 2:
         return None
     report = json.loads(result.out)
     items = [

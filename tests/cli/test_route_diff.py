@@ -234,4 +234,4 @@ def test_similar_findings_are_printed_once(preview):
     after = [tagged(service(name, canary=10)) for name in names]
     err = preview([], after, "-o", "human", "--provider", "ingress").err
     assert 1 <= err.count("IC4001") <= len(names)
-    assert err.count("help:") == err.count("[IC")
+    assert err.count("help:") == 1

@@ -335,7 +335,9 @@ def test_what_an_ingress_loses_is_named_without_rules_and_with_a_fix(tmp_path):
     losses = {line: after for line, after in pairwise(lines) if "[IC4001]" in line}
     assert any("the timeout 30s" in line for line in losses)
     assert not any("rule" in line.partition("cannot express")[2] for line in losses)
-    assert all("--provider" in fix for fix in losses.values())
+    fixes = [fix for fix in losses.values() if "help:" in fix]  # a repeated one is left out
+    assert fixes[0] == next(iter(losses.values()))
+    assert all("--provider" in fix for fix in fixes)
 
 
 def test_the_route_map_names_a_header_match_as_a_header(tmp_path):

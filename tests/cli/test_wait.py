@@ -203,7 +203,8 @@ def test_a_deployment_that_gave_up_ends_the_wait(api: ThreadedApiServer, tmp_pat
     assert (
         "error: InferenceService a/m will not become ready: Deployment a/m-predictor: "
         "ProgressDeadlineExceeded: no progress\n"
-        "  help: see ingressctl describe inferenceservice.serving.kserve.io/m -n a\n" in done.err
+        "  help: see ingressctl describe inferenceservice.serving.kserve.io/m -n a --kubeconfig "
+        in done.err
     )
 
 

@@ -59,7 +59,9 @@ async def test_tags_mirrors_and_sticky_cookies(rig, monkeypatch):
 
 
 async def test_header_selects_a_knative_revision(rig):
-    objects = [obj for file in DEMO.glob("[!.]*.yaml") for obj in yaml.safe_load_all(file.read_text())]
+    objects = [
+        obj for file in DEMO.glob("[!.]*.yaml") for obj in yaml.safe_load_all(file.read_text())
+    ]
     await serve(rig, objects, write=frozenset({"routes", "workloads"}))
     for tag, revision in (("latest", 2), ("prev", 1)) * 20:
         headers = {"Host": "income.demo.example.com", "Knative-Serving-Tag": tag}

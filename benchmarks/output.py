@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 import sys
 from collections.abc import Callable, Mapping
+from contextlib import redirect_stdout
 
 from e2e.bed.prerequisites import UnavailableError
 
@@ -12,7 +13,8 @@ from e2e.bed.prerequisites import UnavailableError
 def print_figures(measure: Callable[[], Mapping[str, float]]) -> None:
     """Print the figures as one JSON object, which is empty if a component is unavailable."""
     try:
-        figures = measure()
+        with redirect_stdout(sys.stderr):  # a first run reports the images that it builds
+            figures = measure()
     except UnavailableError as error:
         print(f"skipped: {error}", file=sys.stderr)
         figures = {}

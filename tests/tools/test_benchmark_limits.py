@@ -1,11 +1,12 @@
 """`make bench` fails on a regression, and only prints a missed goal."""
 
+import json
 from pathlib import Path
 
 import pytest
 
 from benchmarks import __main__ as bench
-from benchmarks import limits
+from benchmarks import limits, output
 from benchmarks.catalog import BENCHMARKS
 from e2e.bed import releases
 
@@ -141,3 +142,8 @@ def test_every_goal_names_a_figure_with_a_limit():
     for benchmark in BENCHMARKS:
         limited = {key for key, *_, limit in benchmark.rows if limit}
         assert limited.issuperset(benchmark.goals), benchmark.name
+
+
+def test_only_the_figures_are_on_stdout(capsys):
+    output.print_figures(lambda: print("building an image") or {"seconds": 1})
+    assert json.loads(capsys.readouterr().out) == {"seconds": 1}

@@ -51,7 +51,7 @@ from ingressctl.plan.coverage.leaves import Leaf
 from ingressctl.providers.ingress import nginx_annotations
 
 Treatment = Literal["evaluated", "inert", "additive", "unchecked"]
-"""How a preview treats the change of a field. `FieldRules` defines each value."""
+"""The way in which a preview handles a changed field. `FieldRules` defines each value."""
 
 
 class FieldRules(Record):

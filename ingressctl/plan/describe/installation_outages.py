@@ -14,7 +14,7 @@ from ingressctl.plan.installation import controllers
 
 
 class Outage(Record):
-    """What is down. `text` is empty if nothing is."""
+    """A description of the unavailable components. `text` is empty if all are available."""
 
     text: str
     can_fail_requests: bool = True

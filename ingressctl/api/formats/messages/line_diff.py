@@ -1,7 +1,7 @@
 """Match the lines of two texts in nearly linear time.
 
 difflib takes cubic time when lines repeat, as they do in YAML. So it only gets short pieces, which
-are cut at the lines that both texts have equally rarely, as in Git's patience diff.
+are cut at rare lines that occur equally often in both texts, as in Git's patience diff.
 """
 
 from __future__ import annotations

@@ -38,7 +38,7 @@ class WarmRoute(NamedTuple):
     """The Host with which a service mesh delivers a request to the addressed pod."""
 
     slots: int | None = None
-    """How many requests Envoy may have at each endpoint, if there is a concurrency limit."""
+    """The maximum of Envoy's open requests per endpoint, or None without a concurrency limit."""
 
 
 class WarmOptions(NamedTuple):

@@ -17,6 +17,16 @@ MANIFESTS = sorted(
     for path in EXAMPLES.rglob("[!.]*.yaml")
     if "my-gateway" not in path.parts
 )
+STANDALONE = [name for name in MANIFESTS if Path(name).parent.name not in ("demo", "deployed")]
+NEED_A_GATEWAY = (
+    "canary",
+    "canary-step",
+    "language-models",
+    "llm-service",
+    "rollout",
+    "tag-routing",
+    "tag-transformer",
+)
 SPLIT = "100% -> 90%"
 
 
@@ -126,6 +136,15 @@ def test_each_example_passes_check_or_is_a_mistake(copy, monkeypatch, name):
     else:
         done = run("check", "-f", copy / name, "--fail-on", "warning")
         assert done.code == 0, done.out
+
+
+@pytest.mark.parametrize("name", [*(name for name in STANDALONE if name not in MISTAKES), "demo"])
+def test_only_the_examples_that_need_a_gateway_fail_on_the_default_ingress(tmp_path, name):
+    without_settings = shutil.ignore_patterns(".ingressctl.yaml")
+    path = shutil.copytree(EXAMPLES, tmp_path / "examples", ignore=without_settings) / name
+    flags = ("--against", "none", "--fail-on", "warning", "--setup", "routes")
+    done = run("check", "-f", path, *flags)
+    assert done.code == int(Path(name).stem in NEED_A_GATEWAY), done.out
 
 
 def test_no_two_examples_share_a_name():

@@ -1,3 +1,3 @@
 """A traffic-routing control plane for model serving on Kubernetes."""
 
-__version__ = "0.13.0"
+__version__ = "0.14.0"

@@ -266,6 +266,32 @@ def test_a_later_policy_closes_the_route_once_dns_caches_have_expired(gateway, i
         assert measure(cluster, HOST) == SPLIT
 
 
+def build_egress_policy(cluster, *other_peers):
+    home = cluster.installation.listeners[1].service.namespace
+    peer = {"namespaceSelector": {"matchLabels": {"kubernetes.io/metadata.name": home}}}
+    spec = {"podSelector": {}, "egress": [{"to": [peer, *other_peers]}]}
+    return build("networking.k8s.io/v1", "NetworkPolicy", "out", "tenant", spec=spec)
+
+
+@every_gateway
+def test_a_new_alias_gives_another_tenant_no_way_around_its_egress_policy(gateway):
+    with Cluster(installations.BY_NAME[gateway], 1) as cluster:
+        cluster.apply(build_egress_policy(cluster))
+        start(cluster, replace(PLAIN, is_private=True, **CANARY))
+        assert not has_route(cluster)
+        assert "may bypass NetworkPolicy tenant/out" in read_bypass(cluster)["message"]
+        apply(cluster, build_egress_policy(cluster, {"namespaceSelector": {}}), seconds=90)
+        assert measure(cluster, ALIAS_HOST) == SPLIT
+        apply(cluster, build_egress_policy(cluster), seconds=90)
+        assert measure(cluster, ALIAS_HOST) == SPLIT, "a tenant has ended another one's split"
+
+
+def test_another_tenants_egress_policy_does_not_keep_an_open_model_from_its_alias():
+    with Cluster(installations.ISTIO, 1) as cluster:
+        apply(cluster, *PREREQUISITES, build_egress_policy(cluster), build_service())
+        assert measure(cluster, HOST) == SPLIT
+
+
 @every_gateway
 def test_a_preview_does_not_call_an_alias_that_falls_back_lost(gateway, tmp_path):
     with Cluster(installations.BY_NAME[gateway], 1) as cluster:

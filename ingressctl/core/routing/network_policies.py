@@ -6,7 +6,7 @@ True, False, or None if it depends on something that the input lacks.
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 
 import msgspec
@@ -21,6 +21,7 @@ from ingressctl.core.projections import Bound
 from ingressctl.core.snapshot import Reader
 
 _NAME_LABEL = "kubernetes.io/metadata.name"
+_CERTAINTY = (False, None, True)
 _INJECTED_KEYS = (
     *("hash", "pod-name", "pod-index", "topology.kubernetes.io/"),
     *("istio.io/", "gateway-name", "envoyproxy.io/"),
@@ -57,7 +58,21 @@ def evaluate(client: Pods, server: Pods, port: Port, reader: Reader) -> Verdict:
         _evaluate_side(server, client, port, reader, "ingress"),
         _evaluate_side(client, server, port, reader, "egress"),
     )
-    return min(verdicts, key=lambda verdict: (False, None, True).index(verdict.is_admitted))
+    return min(verdicts, key=lambda verdict: _CERTAINTY.index(verdict.is_admitted))
+
+
+def iter_bypassed_egress(
+    proxy: tuple[Pods, Port], server: tuple[Pods, Port], reader: Reader
+) -> Iterator[Ref]:
+    """Yield the policies of all namespaces that let their pods reach a proxy but not its server."""
+    for ref, clients, rules in reader.project_all(NETWORK_POLICY, None, _read_egress):
+        to_proxy = match_any(
+            _match_rule(rule, "egress", ref.namespace, *proxy, reader) for rule in rules
+        )
+        if to_proxy is not False:
+            to_server = _evaluate_side(clients, *server, reader, "egress").is_admitted
+            if _CERTAINTY.index(to_proxy) > _CERTAINTY.index(to_server):
+                yield ref
 
 
 def is_injected_label(key: str) -> bool:
@@ -100,6 +115,14 @@ def _read_rules(
     if selects is False:
         return None
     return ref_of(policy), selects, list(map(get_mapping, get_list(spec, direction)))
+
+
+def _read_egress(policy: Raw) -> tuple[Ref, Pods, list[Raw]] | None:
+    """Return a policy, the pods that it selects and its egress rules, or None if it has none."""
+    ref, labels = ref_of(policy), get_mapping(policy, "spec", "podSelector", "matchLabels")
+    pods = Pods(ref.namespace, labels)
+    found = _read_rules(policy, pods, "egress")
+    return (ref, pods, found[2]) if found and found[2] else None
 
 
 def _has_direction(spec: Raw, direction: str) -> bool:

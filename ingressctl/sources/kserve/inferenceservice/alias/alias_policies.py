@@ -16,6 +16,7 @@ from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.kserve.inferenceservices import Component, InferenceService
 from ingressctl.api.refs import Ref, annotations_of, labels_of
 from ingressctl.core import naming
+from ingressctl.core.access.policy import requires_credentials
 from ingressctl.core.kinds import (
     AUTHORIZATION_POLICY,
     DEPLOYMENT,
@@ -29,6 +30,7 @@ from ingressctl.core.routing import mesh_proxies, network_policies
 from ingressctl.core.routing.network_policies import Pods, Port, Verdict
 from ingressctl.core.routing.service_protocols import list_ports
 from ingressctl.core.snapshot import Reader
+from ingressctl.core.source import cluster_local
 from ingressctl.sources.kserve.inferenceservice.alias import (
     istio_policies,
     local_gateway,
@@ -87,7 +89,9 @@ def find_bypassed(
     if policy := next(_iter_istio_policies(service, gateway, hosts, reader), None):
         return _describe(policy)
     if stored_alias.read_gateway_host(service, reader):
-        return ""  # a list that is denied for a moment must not end a split that serves
+        return ""  # neither another tenant nor a briefly denied list may end a split that serves
+    if policy := next(_iter_bypassed_egress(service, gateway, reader), None):
+        return _describe(policy)
     return _find_unreadable(service, gateway, reader)
 
 
@@ -158,6 +162,16 @@ def _evaluate_path(
     yield network_policies.evaluate(callers, proxy, port, reader)
     for backend in _list_backends(service, reader).values():
         yield network_policies.evaluate(proxy, backend, _list_ports(service, reader)[0], reader)
+
+
+def _iter_bypassed_egress(
+    service: InferenceService, gateway: LocalGateway, reader: Reader
+) -> Iterator[Ref]:
+    """Yield the egress policies whose pods would gain a way to a private or protected model."""
+    if cluster_local.is_marked_private(service.raw) or requires_credentials(service.raw):
+        proxy, port = _read_proxy(gateway, reader), _list_ports(service, reader)[0]
+        for backend in _list_backends(service, reader).values():
+            yield from network_policies.iter_bypassed_egress(proxy, (backend, port), reader)
 
 
 def _iter_istio_policies(

@@ -23,6 +23,7 @@ def shell(bed, pods):
     chart.check_controllers(bed)
 
 
+@pytest.mark.parametrize("routing", ["istio", "gateway-api"], indirect=True)
 async def test_every_caller_gets_the_share(bed, pods, shell, routing):
     namespace, ingress = routing
     shell.run(

@@ -53,17 +53,14 @@ def run(bed, shell, layer):
     return run
 
 
-def test_a_short_history(run):
-    run("short", {3: ("canary", "revert", "canary", "keys", "promote", "keys")})
-
-
 def test_every_step_in_seeded_orders(run):
     shares = {
         1: ("keys", "canary", "restart", "visibility", "visibility"),
         2: ("keys", "move", "idle", "restore", "revert"),
         3: ("keys", "keys", "promote", "domain", "domain"),
     }
-    run("seed", {seed: steps.shuffle(own, seed) for seed, own in shares.items()})
+    shuffled = {seed: steps.shuffle(own, seed) for seed, own in shares.items()}
+    run("seed", shuffled | {4: ("canary", "revert", "canary", "promote")})
 
 
 @pytest.mark.soak

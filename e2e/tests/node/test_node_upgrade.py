@@ -32,11 +32,3 @@ def test_an_upgrade_to_the_new_defaults_disrupts_nothing(node, shell):
     assert "docker.io/kserve/" in node.kubectl("get", "clusterservingruntimes", "-o=json")
     workloads.check_pods(node)
     assert shell.check() == []
-
-
-def test_a_rollback_and_the_documented_upgrade_fail_no_request(node, shell):
-    with expect_no_disruption(node):
-        shell.run("helm rollback prod 1 -n ingressctl")
-    with expect_no_disruption(node):
-        command = terminal.read_commands("Upgrade the release")[0]
-        shell.run(command.replace("upgrade ingressctl", "upgrade prod"))

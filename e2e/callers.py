@@ -162,6 +162,19 @@ class Callers:
             print(f"with the tag {tag}: {counts}")
             assert all(count == {version: TAG_SAMPLE} for count in counts.values()), counts
 
+    @contextlib.asynccontextmanager
+    async def send_tagged(self) -> AsyncIterator[None]:
+        """Send the canary's tag to each public host. Only the canary may answer."""
+        options: Object = {"rate": 5, "backend_host": ANY_HOST, "headers": {TAG_HEADER: "blue"}}
+        streams = [Traffic(LOAD_BALANCER, host, ("v2",), **options) for host in self._list_hosts()]
+        async with contextlib.AsyncExitStack() as started:
+            for stream in streams:
+                await stream.start()
+                started.push_async_callback(stream.stop)
+            yield
+        print(f"{sum(stream.sent for stream in streams)} tagged requests")
+        assert [failure for stream in streams for failure in stream.failures][:10] == []
+
     async def check_commands(self, percent: int) -> None:
         """`explain` finds the share behind each public host, and `probe` finds no fault."""
         for host in self._list_hosts():

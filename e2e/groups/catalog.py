@@ -35,6 +35,11 @@ class Group:
 
 _CONFORMANCE = (("conformance/*",), needs.prepare_conformance)
 _DOMAINS = ("history/test_domain_moves.py",)
+_UPGRADES = (
+    "install/test_install_upgrade.py",
+    "history/test_history_upgrade.py",
+    "history/test_upgrade_callers.py",
+)
 _HISTORY = ("history/test_history.py",)
 
 GROUPS = (
@@ -54,7 +59,7 @@ GROUPS = (
     Group("e2e-second-hop", ("gateways/test_second_hop_*", "gateways/test_gateway_choice.py")),
     Group("e2e-gateways", ("gateways/*",)),
     Group("e2e-mesh", ("install/test_istio_mesh.py", "install/test_kubeflow.py")),
-    Group("e2e-upgrade", ("install/test_install_upgrade.py", "history/test_history_upgrade.py")),
+    Group("e2e-upgrade", _UPGRADES),
     Group("e2e-install", ("install/*",)),
     Group("e2e-pins", ("knative/test_pinned_*", "history/test_upgrade_quota.py")),
     Group("e2e-knative", ("knative/*",)),

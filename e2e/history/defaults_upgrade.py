@@ -14,7 +14,7 @@ from typing import Any
 
 from e2e import terminal
 from e2e.addons import chart, manifests
-from e2e.bed import poll
+from e2e.bed import poll, releases
 from e2e.bed.bed import Bed
 from e2e.callers import Callers
 from e2e.mesh import scenarios
@@ -23,10 +23,7 @@ from e2e.terminal import Terminal
 from ingressctl.api.kserve import rollouts
 
 NAMESPACE = "upgrade"
-RELEASED = (
-    "--set image.repository=registry.example.com/ingressctl --set image.tag=released"
-    " --set webhook.enabled=false"
-)
+RELEASED = f"{releases.IMAGE_FLAGS} --set webhook.enabled=false"
 """The flags with which the previous release is installed."""
 SHARE = 30
 

@@ -55,17 +55,17 @@ def check(
         before = [_read_state(team) for team in teams]
 
         upgrade()
-        _set_steps(shrunken, _WAITING, _NEXT, _LAST)
+        set_steps(shrunken, _WAITING, _NEXT, _LAST)
         time.sleep(REST_SECONDS)
         assert [_read_state(team) for team in teams] == before
         assert _has_parked_revision(parked)
         assert all(_read_canary_maximum(team) == PODS for team in succeeded)
 
-        _set_steps(shrunken, _PASSED, _NEXT, _LAST)
+        set_steps(shrunken, _PASSED, _NEXT, _LAST)
         _wait_for_each("a cap", shrunken, _has_cap)
         roll_back()
         _wait_for_each("the end of the cap", shrunken, lambda team: not _has_cap(team))
-        _set_steps(shrunken, _PASSED, _NEXT, {"weight": 95}, _LAST)
+        set_steps(shrunken, _PASSED, _NEXT, {"weight": 95}, _LAST)
         for team in shrunken:
             progress = rollouts.read_progress(team.read())
             assert progress
@@ -102,7 +102,7 @@ def _start_rollouts(shrunken: Sequence[Team], parked: Team) -> None:
     assert _has_parked_revision(parked)
 
 
-def _set_steps(teams: Sequence[Team], *steps: dict[str, Any]) -> None:
+def set_steps(teams: Sequence[Team], *steps: dict[str, Any]) -> None:
     """Edit the plans, and wait until the running controller has stored their length."""
 
     def is_stored(team: Team) -> bool:

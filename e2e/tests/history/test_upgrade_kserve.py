@@ -21,8 +21,7 @@ def images(images):
 def test_a_shrunken_and_a_parked_revision_stay_and_no_cap_is_left(bed, pods, released):
     kserve_cluster.install(bed)
     shell, install = Terminal(bed), kserve_cluster.INSTALL_ROLLOUTS.strip()
-    image = "--set image.repository=registry.example.com/ingressctl --set image.tag=released"
-    shell.run(f"cd {released} && {install} {image}")
+    shell.run(f"cd {released} && {install} {releases.IMAGE_FLAGS}")
 
     def replace_controller(command):
         (pod,) = shell.run("kubectl get pods -n rollouts -o=name").split()

@@ -25,8 +25,7 @@ def images(images):
 def test_a_rollout_continues_and_gets_its_minima(bed, pods, released):
     kserve_cluster.install(bed)
     shell, install = Terminal(bed), kserve_cluster.INSTALL_ROLLOUTS.strip()
-    image = "--set image.repository=registry.example.com/ingressctl --set image.tag=released"
-    shell.run(f"cd {released} && {install} {image}")
+    shell.run(f"cd {released} && {install} {releases.IMAGE_FLAGS}")
     team = Team(shell, "upgrade")
     team.plan = {"steps": [{"weight": 60, "pause": "6h"}, {"weight": 100}]}
     team.fields = {"minReplicas": 2}

@@ -55,7 +55,8 @@ class Rollout:
             loop.run(traffic.start())
             try:
                 self._check_wrong_model()
-                result = self._roll_out("v1", "right")
+                self._deploy_next("v1", "right")
+                result = self._wait_for_stage("Succeeded")
                 assert (result.phase, result.weight) == ("Succeeded", 100), result
                 self._shell.run(f"ingressctl wait isvc/{self._name} -n default --for rollout")
                 assert stable_pod not in {self._fetch_pod() for _ in range(20)}
@@ -66,7 +67,9 @@ class Rollout:
         self._bed.kubectl("delete", "isvc", self._name)
 
     def _check_wrong_model(self) -> None:
-        result = self._roll_out(MARKER, "wrong")
+        with pytest.raises(AssertionError, match="will not become ready: RolledBack"):
+            self._deploy_next(MARKER, "wrong")
+        result = self._wait_for_stage("RolledBack")
         assert (result.phase, result.weight) == ("RolledBack", 0), result
         assert f"{REQUESTS} of {REQUESTS} responses differ" in result.message
         assert "rows.jsonl:1 ($.version)" in result.message
@@ -85,23 +88,23 @@ class Rollout:
         }
         manifests.apply(self._bed, [config_map])
 
-    def _roll_out(self, version: str, build: str) -> rollouts.Progress:
-        model, before = self._build_model(version, build), self._read_progress()
+    def _deploy_next(self, version: str, build: str) -> None:
+        model = self._build_model(version, build)
         if self._mode == "Knative":
             self._deploy(predictor={"model": model})
         else:
             canary = {"trafficPercent": 0, "predictor": {"name": "next", "model": model}}
             self._deploy(predictor={"model": self._build_model("v1", "first")}, canary=[canary])
 
+    def _wait_for_stage(self, stage: rollouts.Stage) -> rollouts.Progress:
         def get_result() -> rollouts.Progress | None:
             now = self._read_progress()
-            is_new = now and (before is None or now.revision != before.revision)
-            return now if now and is_new and now.stage in ("Succeeded", "RolledBack") else None
+            return now if now and now.stage == stage else None
 
         try:
-            result = poll.until("the rollout has ended", get_result, seconds=240, interval=1)
+            result = poll.until(f"the stage {stage}", get_result, seconds=240, interval=1)
         except poll.WaitTimeoutError:
-            pytest.fail(f"the rollout did not end: {self._read_progress()}")
+            pytest.fail(f"the rollout has not reached {stage}: {self._read_progress()}")
         assert result
         return result
 

@@ -40,9 +40,9 @@ def test_a_model_is_served_beside_the_dashboard_behind_the_login(bed, shell, mod
     assert json.loads(body)["path"] == "/v1/models/m:predict"
     assert fetch(HOST, path, b"{}")[0] == 403
     assert fetch(HOST, **login) == (200, "dashboard")
-    (notice,) = shell.check()
-    assert notice["level"] == "info"
-    assert "require-jwt denies requests without a valid token" in notice["message"]
+    found = shell.check()
+    assert [finding["level"] for finding in found] == ["info"], found
+    assert "require-jwt denies requests without a valid token" in found[0]["message"]
 
 
 def test_check_names_the_missing_policy(bed, shell):

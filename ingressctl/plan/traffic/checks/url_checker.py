@@ -79,8 +79,7 @@ class UrlChecker:
         for finding in explanation.findings:
             if finding.code == codes.POLICY_DENIES_REQUEST:
                 if is_for_model:
-                    named = finding.with_args(request=f"a request to {url.request.bare_host}")
-                    yield named.lower_if(self._is_allowed_with_credentials(url, request))
+                    yield self._describe_denial(finding, url, request)
             elif _is_failure(finding, url) and not self._is_unrelated(finding, url, leaves):
                 yield finding
         if not url.is_published:
@@ -89,6 +88,12 @@ class UrlChecker:
         # Check where the request ends.
         if not url.is_published or self._should_be_serving(url.subject):
             yield from self._report_first_failure(url, request, leaves)
+
+    def _describe_denial(self, finding: Finding, url: TracedUrl, request: Request) -> Finding:
+        """Name the denied host, unless the policy is a login: that is one finding for all hosts."""
+        if self._is_allowed_with_credentials(url, request):
+            return finding.lower_if(True)
+        return finding.with_args(request=f"a request to {url.request.bare_host}")
 
     def _report_mistakes(self, url: TracedUrl, leaves: Sequence[Leaf]) -> Iterator[Finding]:
         """Report a user-written rule that leads to a Service which its model does not have."""

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import shlex
 import time
 from collections.abc import Mapping
 from dataclasses import replace
@@ -150,6 +151,14 @@ class BesideHistory(KServeHistory):
             edit = edit_identity.identify_edit(objects[0], json.loads(stored))
             objects[0]["metadata"]["annotations"][ALLOW_EDIT] = edit
         return objects
+
+    def _preview(self, state: State) -> None:
+        """Take the warnings from the edit as its owner first sees it. A consent silences them."""
+        super()._preview(state)
+        manifest = shlex.quote(yaml.safe_dump_all(self._service.build(state)))
+        command = f"ingressctl preview -f - -o traffic-json --exit-zero <<< {manifest}"
+        findings = json.loads(self._shell.run(command))["findings"]
+        self._warnings = {item["code"] for item in findings if item["level"] != "info"}
 
     def _apply(self, state: State) -> None:
         """Let the previous step end: an old router's exit makes KServe reconcile the graph."""

@@ -9,6 +9,7 @@ from e2e.bed import releases
 from e2e.history import kserve_cluster, latest_upgrade
 from e2e.history.kserve_rollouts import Team
 from e2e.terminal import Terminal
+from ingressctl.api.kserve import rollouts
 
 PARTS = (beds.CONTROLLERS,)
 RELEASE = releases.LATEST
@@ -22,6 +23,7 @@ def images(images):
 async def test_aliases_tags_and_a_pin_keep_serving(bed, pods, released):
     kserve_cluster.install(bed)
     kserve.forward_headers(bed, callers.TAG_HEADER)
+    kserve.keep_off_pods(bed, rollouts.PLAN_ANNOTATION)
     kserve.configure(bed, disableIngressCreation=True, disableIstioVirtualHost=True)
     shell = Terminal(bed)
     shell.run(

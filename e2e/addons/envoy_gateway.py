@@ -33,6 +33,8 @@ _VALUES = {
     "deployment": {"envoyGateway": {name: {"timeoutSeconds": 5} for name in _PROBES}},
 }
 # Simulated pods share PID 1 and /tmp with the machine, and the shutdown manager writes to both.
+# This hook drains Envoy as that would, for its least duration.
+_DRAIN = "curl -sX POST 127.0.0.1:19000/healthcheck/fail; sleep 10"
 _CLASS = f"""
 apiVersion: gateway.envoyproxy.io/v1alpha1
 kind: EnvoyProxy
@@ -52,7 +54,8 @@ spec:
                   containers:
                   - {{name: shutdown-manager, $patch: delete}}
                   - name: envoy
-                    lifecycle: null
+                    lifecycle:
+                      preStop: {{httpGet: null, exec: {{command: [sh, -c, "{_DRAIN}"]}}}}
                     livenessProbe: null
                     startupProbe: null
                     readinessProbe: {{timeoutSeconds: 5, failureThreshold: 3, periodSeconds: 2}}

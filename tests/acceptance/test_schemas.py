@@ -6,6 +6,7 @@ e2e compares their verdicts with those of a real cluster.
 import copy
 import subprocess
 import sys
+from importlib import import_module
 
 import pytest
 
@@ -79,9 +80,10 @@ def test_the_checks_do_not_import_the_schemas_until_they_are_needed():
     code = """
 import sys
 import ingressctl.plan.checks.runner
-sys.exit(sys.argv[1] in sys.modules)
+sys.exit(not sys.modules.keys().isdisjoint(sys.argv[1:]))
 """
-    subprocess.run([sys.executable, "-c", code, schema.__name__], check=True)
+    modules = [import_module(f"{kinds.__package__}.{name}").__name__ for name in FILES]
+    subprocess.run([sys.executable, "-c", code, *modules], check=True)
 
 
 def test_a_repeated_list_is_judged_by_its_own_schema_and_copied():

@@ -12,6 +12,8 @@ from itertools import islice
 from ingressctl.api import limits
 from ingressctl.api.refs import Raw, Ref, ref_of, uid_of
 from ingressctl.api.schemas import knative_fields
+from ingressctl.api.schemas.acceptance import schema
+from ingressctl.api.schemas.acceptance.kinds import KINDS, load_schema
 from ingressctl.api.schemas.unknown_fields import FieldTree
 from ingressctl.core.kinds import LLM_CONFIG, LLM_INFERENCE_SERVICE
 from ingressctl.core.results.outcome import Finding
@@ -73,11 +75,9 @@ def _check_llm_fields(obj: Raw) -> Iterator[Finding]:
 def _check_routing_object(obj: Raw, ref: Ref) -> Iterator[Finding]:
     """Check a routing object's field names, and validate it against its schema.
 
-    The schemas are imported here, so that only an input with such an object pays for them.
+    The field names are imported here, so that only an input with such an object pays for them.
     """
     from ingressctl.api.schemas import route_fields  # noqa: PLC0415
-    from ingressctl.api.schemas.acceptance import schema  # noqa: PLC0415
-    from ingressctl.api.schemas.acceptance.kinds import KINDS, load_schema  # noqa: PLC0415
 
     yield from _check_fields(obj, route_fields.FIELD_TREES.get(ref.group_kind))
     is_stub = ref.kind in ("Gateway", "VirtualService") and not get_spec(obj)

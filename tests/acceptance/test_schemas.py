@@ -15,6 +15,7 @@ from ingressctl.api.schemas import shapes
 from ingressctl.api.schemas.acceptance import kinds, schema
 from tests.acceptance import mutations
 
+SCHEMAS = ("gateway_api_routes", "istio_routes", "contour")
 FILES = ("gateway_api", "istio")
 SAMPLES = {
     obj["metadata"]["name"] + obj["kind"]: obj
@@ -82,7 +83,7 @@ import sys
 import ingressctl.plan.checks.runner
 sys.exit(not sys.modules.keys().isdisjoint(sys.argv[1:]))
 """
-    modules = [import_module(f"{kinds.__package__}.{name}").__name__ for name in FILES]
+    modules = [import_module(f"{kinds.__package__}.{name}").__name__ for name in SCHEMAS]
     subprocess.run([sys.executable, "-c", code, *modules], check=True)
 
 

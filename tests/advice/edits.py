@@ -4,9 +4,12 @@ The help is read as it is printed, so a new remedy is followed as soon as it use
 phrases here. One that edits an object in other words fails a test until it gets a pattern.
 """
 
+import copy
 import json
 import re
+from functools import reduce
 from itertools import pairwise
+from operator import getitem
 from typing import NamedTuple
 
 from ingressctl.api.access.settings import API_KEYS
@@ -59,7 +62,8 @@ def parse(text, advice, snapshot):
         for match in re.finditer(pattern, text)
         for edit in read(match, advice, snapshot)
     ]
-    return sorted(dict.fromkeys(found), key=lambda edit: edit.path[:1] != ("status",))
+    distinct = {repr(edit): edit for edit in found}  # a value can be a list
+    return sorted(distinct.values(), key=lambda edit: edit.path[:1] != ("status",))
 
 
 def apply(edit, inputs, snapshot):
@@ -111,7 +115,7 @@ def _find_objects(kinds, name, advice, snapshot):
 
 
 def _read_command(match, advice, snapshot):
-    words = re.sub(r" -n \S+| --subresource status| --type merge| --[\w-]+", "", match[2]).split()
+    words = re.sub(r" -n \S+| --subresource status| --type.\w+| --[\w-]+", "", match[2]).split()
     if match[1] == "delete" and "/" in words[0]:
         targets, arguments = [word.split("/") for word in words], []
     elif "/" in words[0]:
@@ -123,12 +127,28 @@ def _read_command(match, advice, snapshot):
             yield Edit(ref)
         elif match[1] == "patch":
             patch = json.loads(re.search(r"-p '(.*)'", match.string[match.start() :])[1])
+            if isinstance(patch, list):
+                patch = {"spec": _apply_json_patch(snapshot.get(ref), patch)["spec"]}
             yield from (Edit(ref, *leaf) for leaf in _iter_leaves(patch))
         else:
             section = "labels" if match[1] == "label" else "annotations"
             for key, is_set, value in (word.partition("=") for word in arguments):
                 path = ("metadata", section, key.removesuffix("-"))
                 yield Edit(ref, path, value.strip("'\"") if is_set else None)
+
+
+def _apply_json_patch(obj, operations):
+    """Apply operations that each set a field or an item, or append one."""
+    obj = copy.deepcopy(obj)
+    for operation in operations:
+        keys = operation["path"].split("/")[1:]
+        *parents, last = (int(key) if key.isdigit() else key for key in keys)
+        parent = reduce(getitem, parents, obj)
+        if last == "-":
+            parent.append(operation["value"])
+        else:
+            parent[last] = operation["value"]
+    return obj
 
 
 def _iter_leaves(value, path=()):

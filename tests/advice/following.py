@@ -18,6 +18,7 @@ NOT_FOLLOWED = {
     r"^to change the mode, create a second service": "it is a procedure with waits",
     r"^delete one of the definitions": "it edits files, not objects",
     r"^pass --model-host to up": "it is a flag of another command",
+    r"^set ingress.localGateway and .* to a gateway": "the user has to create that gateway",
     r"^set reference-grants for": "it edits one entry of a YAML list in a ConfigMap",
     r"in Istio's meshConfig$": "it edits istiod's settings, as retry-advice-never-clears does",
 }

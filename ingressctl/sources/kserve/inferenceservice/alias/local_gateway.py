@@ -40,8 +40,8 @@ _MERGED_LABEL = f"{ENVOY_GATEWAY_GROUP}/owning-gatewayclass"
 _PRODUCT_LABELS = {f"app.kubernetes.io/{key}" for key in ("component", "managed-by", "part-of")}
 _DEFAULTS = configmaps.KSERVE_DEFAULTS["ingress"]
 _CONFIGURE = (
-    "set ingress.localGateway and ingress.localGatewayService to a gateway that has only a "
-    "ClusterIP Service"
+    "set ingress.localGateway and ingress.localGatewayService to a gateway that shares no "
+    "listener with a public one and has only a ClusterIP Service"
 )
 
 

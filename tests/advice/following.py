@@ -19,6 +19,7 @@ NOT_FOLLOWED = {
     r"^delete one of the definitions": "it edits files, not objects",
     r"^pass --model-host to up": "it is a flag of another command",
     r"^set ingress.localGateway and .* to a gateway": "the user has to create that gateway",
+    r"^delete the rule that it replaces": "it gives up one rule of a user's route on purpose",
     r"^set reference-grants for": "it edits one entry of a YAML list in a ConfigMap",
     r"in Istio's meshConfig$": "it edits istiod's settings, as retry-advice-never-clears does",
 }

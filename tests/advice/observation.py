@@ -63,15 +63,13 @@ def observe(inputs):
         files = ["-f", _write(Path(folder, "new.json"), inputs.written)] if inputs.written else []
         result = cli_runner.run("check", *files, "--against", against, *inputs.flags, "-o", "json")
     assert "error: unexpected" not in result.err, result.err
-    # `check` traces the whole baseline, and then the whole result.
-    whole = [call.args for call in spy.call_args_list if len(call.args) == 3]
     if result.code == 2:
         return None
     report = json.loads(result.out)
     items = [
         item for key in ("findings", "introduced", "unchanged") for item in report.get(key, ())
     ]
-    simulation, settings, _ = whole[-1]
+    simulation, settings, _ = spy.call_args_list[0].args  # the baseline and other set-ups follow
     reader = Reader(simulation.snapshot, settings, providers=registry.load_providers())
     answers, traced = _send_requests(simulation, reader)
     advice = tuple(dict.fromkeys(map(Advice.parse, (*items, *traced))))

@@ -275,7 +275,7 @@ WEBHOOK_WITHOUT_BACKEND = define(
     "webhook without a backend",
     "Service {service} has no ready pod, so the API server rejects the model pods and edits "
     "that this webhook covers",
-    "start the webhook's pods, or delete the webhook configuration if ingressctl replaces it",
+    "{remedy}",
 )
 """Cause: A webhook for models or their pods has a Service, but no ready pod behind it. The API
 server rejects the edits and the new model pods that the webhook covers.
@@ -284,7 +284,7 @@ Example: KServe's controller was scaled to zero for a takeover, but its webhook 
 still installed.
 
 Fix: Start the webhook's pods. If ingressctl replaces that webhook, delete its configuration. See
-docs/install/from-kserve.md.
+docs/install/from-kserve.md. If it is ingressctl's own, see docs/guides/deployers.md.
 """
 
 KSERVE_WRITES_ROUTES = define(

@@ -222,7 +222,24 @@ def _check_webhook_services(installation: Installation, context: CheckContext) -
             if not service:
                 yield Finding.of(codes.WEBHOOK_WITHOUT_SERVICE, ref_of(obj), service=name)
             elif _lacks_backend(service, installation.webhook_endpoints, context):
-                yield Finding.of(codes.WEBHOOK_WITHOUT_BACKEND, ref_of(obj), service=name)
+                remedy = _suggest_for_stopped(webhook, context)
+                yield Finding.of(
+                    codes.WEBHOOK_WITHOUT_BACKEND, ref_of(obj), service=name, remedy=remedy
+                )
+
+
+def _suggest_for_stopped(webhook: Raw, context: CheckContext) -> str:
+    """Return the remedy for a webhook without pods. Deleting one of ours can release a model."""
+    if not str(webhook.get("name")).endswith(".ingressctl.dev"):
+        return (
+            "start the webhook's pods, or delete the webhook configuration if ingressctl "
+            "replaces it"
+        )
+    if context.settings.controller.drives_revisions:
+        return (
+            "start the controller, or if it cannot start, run ingressctl release-rollouts --outage"
+        )
+    return "start the controller"
 
 
 def _lacks_backend(service: Raw, slices: tuple[Raw, ...] | None, context: CheckContext) -> bool:

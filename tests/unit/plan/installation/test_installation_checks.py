@@ -153,6 +153,14 @@ def test_each_problem_has_one_finding(code, changes):
     assert set(check(**changes)) == {code}
 
 
+def test_no_one_is_told_to_delete_our_own_stopped_webhook(monkeypatch):
+    monkeypatch.setattr(findings, "format_message", findings.format_help)
+    own = webhook(name="pods.ingressctl.dev")
+    assert check(webhook_service=SELECTING, slices=(), webhooks=(own,)) == {
+        "IC5720": "start the controller"
+    }
+
+
 def test_denied_verbs_are_grouped_by_resource():
     denied = tuple(Access(verb, *GATEWAY[:1], "httproutes", "team-a") for verb in ("get", "patch"))
     assert check(denied=denied) == {

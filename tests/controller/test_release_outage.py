@@ -21,8 +21,12 @@ def cluster(server, kubeconfig, monkeypatch):
     return Cluster(server, kubeconfig)
 
 
-def put_split_service(server, ready_pods):
-    server.put(builders.service("iris"))
+def put_split_service(server, ready_pods, rules=(TAG, SPLIT), canaries=()):
+    service = builders.service("iris")
+    service["spec"]["canary"] = [
+        {"trafficPercent": 30, "predictor": {"name": name}} for name in canaries
+    ]
+    server.put(service)
     owner = owner_of(server.get("InferenceService", "iris"))
     reference = {"apiVersion": "serving.kserve.io/v1beta1", "kind": "InferenceService"}
     reference |= {"name": "iris", "uid": owner.uid, "controller": True}
@@ -30,7 +34,7 @@ def put_split_service(server, ready_pods):
     route = {"apiVersion": "gateway.networking.k8s.io/v1", "kind": "HTTPRoute"}
     status = {"replicas": 1, "readyReplicas": ready_pods, "availableReplicas": ready_pods}
     server.put(
-        {**route, "metadata": metadata, "spec": {"rules": [TAG, SPLIT]}},
+        {**route, "metadata": metadata, "spec": {"rules": list(rules)}},
         {"apiVersion": "apps/v1", "kind": "Deployment", "metadata": metadata, "status": status},
     )
 
@@ -43,6 +47,15 @@ async def test_a_ready_predictor_gets_the_share_of_its_canaries(cluster, ready_p
     put_split_service(cluster.server, ready_pods)
     assert (await cluster.run("release-rollouts", "--outage")).code == code
     assert cluster.server.get("HTTPRoute", "iris-predictor")["spec"]["rules"] == rules
+
+
+async def test_a_canary_in_the_spec_keeps_its_tag_but_not_its_cookie(cluster):
+    cookie = {"name": "cookie", "type": "RegularExpression", "value": "variant=blue"}
+    sticky = {"matches": [{"headers": [cookie]}], "backendRefs": [CANARY]}
+    put_split_service(cluster.server, 1, (TAG, sticky, SPLIT), ["blue"])
+    assert (await cluster.run("release-rollouts", "--outage")).code == 0
+    rules = cluster.server.get("HTTPRoute", "iris-predictor")["spec"]["rules"]
+    assert rules == [TAG, {"backendRefs": [STABLE | {"weight": 100}]}]
 
 
 async def test_the_webhooks_and_the_pins_are_removed(cluster):

@@ -65,7 +65,8 @@ def command(
     canaryTrafficPercent to 0, and prints a warning.
 
     With --outage, KServe alone decides on all traffic afterwards, so that a fix in Git takes
-    effect. Run helm upgrade once the controller can start again.
+    effect. In a service with that warning, it does so once you remove the field. Run helm upgrade
+    once the controller can start again.
 
     Examples:
       ingressctl release-rollouts

@@ -1,15 +1,17 @@
 """Take the canaries out of the routes of Standard-mode services, while no controller runs.
 
 KServe deletes a canary as soon as it leaves the spec, and a route that still has its weight would
-then fail that share of the requests. A controller that returns writes the weights again.
+then fail that share of the requests. A tag still selects its canary, and fails without it either
+way. A controller that returns writes the weights again.
 """
 
 from __future__ import annotations
 
-from collections.abc import Collection, Set
+from collections.abc import Collection, Sequence, Set
 from functools import partial
 from typing import Any
 
+from ingressctl.api.formats.mappings import list_items
 from ingressctl.api.formats.selectors import Selector
 from ingressctl.api.kserve import inferenceservices
 from ingressctl.api.refs import Raw, Ref, controller_ref, labels_of, ref_of
@@ -20,6 +22,7 @@ from ingressctl.cluster.rollouts.release_hook import Release
 from ingressctl.cluster.rollouts.release_requests import MANAGER, get_path, list_objects
 from ingressctl.core import control_annotations
 from ingressctl.core.kinds import DEPLOYMENT, HTTP_PROXY, HTTP_ROUTE, VIRTUAL_SERVICE
+from ingressctl.core.provider_support.extensions import get_format
 from ingressctl.core.route_format import has_service_reference
 from ingressctl.core.status import stored_routes, workload_progress
 from ingressctl.reconcile import registry
@@ -47,7 +50,8 @@ async def release_all(
             if not workload_progress.count_pods(await get_if_exists(client, path) or {}):
                 releases[service.ref] = Release(service.ref, _NO_POD, has_failed=True)
                 continue
-            edit = partial(_edit_route, predictor=predictor, canaries=canaries)
+            tags = set(service.list_variant_names())
+            edit = partial(_edit_route, predictor=predictor, canaries=canaries, tags=tags)
             await object_patch.patch(client, get_path(ref_of(route)), edit, manager=MANAGER)
             releases[service.ref] = Release(service.ref)
     return list(releases.values())
@@ -60,20 +64,27 @@ def _list_canaries(route: Raw, predictor: str) -> set[str]:
     return weighted - {predictor} if predictor in weighted else set()
 
 
-def _edit_route(route: Raw, predictor: str, canaries: Set[str]) -> Raw:
-    return {**route, "spec": _omit_canaries(route["spec"], predictor, canaries)}
+def _edit_route(route: Raw, predictor: str, canaries: Set[str], tags: Set[str]) -> Raw:
+    spec = route["spec"]
+    untagged = get_format(route, registry.load_providers()).remove_tags(spec, tags, None) or spec
+    tag_rules = [
+        rule for key in spec for rule in list_items(spec, key) if rule not in untagged.get(key, ())
+    ]
+    return {**route, "spec": _omit_canaries(spec, predictor, canaries, tag_rules)}
 
 
-def _omit_canaries(value: Any, predictor: str, canaries: Set[str]) -> Any:
-    """Remove the rules and backends that lead only to a canary, at any depth."""
+def _omit_canaries(value: Any, predictor: str, canaries: Set[str], tag_rules: Sequence[Raw]) -> Any:
+    """Remove the other rules, and the backends, that lead only to a canary, at any depth."""
+    omit = partial(_omit_canaries, predictor=predictor, canaries=canaries, tag_rules=tag_rules)
     if isinstance(value, dict):
-        return {key: _omit_canaries(item, predictor, canaries) for key, item in value.items()}
+        return {key: omit(item) for key, item in value.items()}
     if not isinstance(value, list):
         return value
     kept = [
-        _omit_canaries(item, predictor, canaries)
+        omit(item)
         for item in value
-        if has_service_reference(item, predictor)
+        if item in tag_rules
+        or has_service_reference(item, predictor)
         or not any(has_service_reference(item, name) for name in canaries)
     ]
     if len(kept) == 1 < len(value) and "weight" in value[0]:

@@ -97,7 +97,7 @@ def _follow(planned, advice, text, inputs, before):
         inputs = edits.apply(edit, inputs, before.snapshot)
     if not (inputs.stored or inputs.written):
         return
-    after = observation.observe(inputs)
+    after = observation.observe(inputs, before.answers)
     if after is None:
         yield "the result is refused"
         return

@@ -53,8 +53,8 @@ class Observation(NamedTuple):
     snapshot: Snapshot
 
 
-def observe(inputs):
-    """Return None if `check` refuses the inputs."""
+def observe(inputs, earlier=None):
+    """Return None if `check` refuses the inputs. `earlier` has the answers before an edit."""
     with (
         tempfile.TemporaryDirectory() as folder,
         mock.patch.object(url_traces, "find_failures", wraps=url_traces.find_failures) as spy,
@@ -71,7 +71,7 @@ def observe(inputs):
     ]
     simulation, settings, _ = spy.call_args_list[0].args  # the baseline and other set-ups follow
     reader = Reader(simulation.snapshot, settings, providers=registry.load_providers())
-    answers, traced = _send_requests(simulation, reader)
+    answers, traced = _send_requests(simulation, reader, earlier or {})
     advice = tuple(dict.fromkeys(map(Advice.parse, (*items, *traced))))
     services = {reached.service for reached in answers.values()}
     restricted = frozenset(ref for ref in services if exposed_services.is_restricted(ref, reader))
@@ -83,20 +83,25 @@ def _write(path, objects):
     return path
 
 
-def _send_requests(simulation, reader):
+def _send_requests(simulation, reader, earlier):
+    """An earlier address that no route names counts if a wildcard leads to the same service."""
     carried = proxy_routes.build_tables(simulation, reader.settings, reader.providers)
     tables = HostTables(reader, carried)
     anonymous = Tracer(tables, simulation.now)
     authenticated = Tracer(tables, simulation.now, has_credentials=True)
     answers, findings = {}, []
-    for host, path in sorted(_list_addresses(tables)):
+    named = _list_addresses(tables)
+    for host, path in sorted({*named, *earlier}):
         request = Request("POST", host, path, {}, "")
         explanation = authenticated.trace(request)
-        findings += map(console.finding_to_json, explanation.findings)
+        if (host, path) in named:
+            findings += map(console.finding_to_json, explanation.findings)
         leaves = [leaf for leaf in explanation.leaves if leaf.share]
         if backend := next((leaf.service for leaf in leaves if not leaf.status), None):
             is_open = not (explanation.private or anonymous.trace(request).is_denied)
-            answers[host, path] = Reached(_find_service(backend.ref, tables.reader), is_open)
+            service = _find_service(backend.ref, tables.reader)
+            if (host, path) in named or service == earlier[host, path].service:
+                answers[host, path] = Reached(service, is_open)
     return answers, findings
 
 

@@ -7,6 +7,8 @@ from ingressctl.api.kserve.inferenceservices import KIND, MODE_ANNOTATION
 from ingressctl.api.refs import annotations_of, uid_of
 from ingressctl.cli.inputs.command_context import CommandContext
 from ingressctl.core.results.outcome import Finding
+from ingressctl.plan.coverage.screening import Screen
+from ingressctl.plan.repository.unrendered import Unrendered
 from ingressctl.reconcile.admission import admission_review
 from ingressctl.reconcile.resources import cache_filter
 
@@ -16,8 +18,11 @@ _IN_STANDARD_MODE = {"metadata": {"annotations": {MODE_ANNOTATION: "Standard"}}}
 def is_cause_of(finding: Finding, context: CommandContext) -> bool:
     """Return whether a service is rejected only in the mode that is assumed without a ConfigMap."""
     snapshot, settings = context.overlay.snapshot, context.settings
-    may_be_unread = context.files.unrendered and not context.on_cluster
-    if not (may_be_unread and finding.code in admission_review.REJECTION_CODES and finding.refs):
+    if context.on_cluster or not (
+        finding.code in admission_review.REJECTION_CODES and finding.refs
+    ):
+        return False
+    if not any(map(_may_configure_kserve, context.files.unrendered)):
         return False
     obj = snapshot.get(finding.refs[0]) if finding.refs[0].group_kind == KIND else None
     if obj is None or uid_of(obj) or MODE_ANNOTATION in annotations_of(obj):
@@ -29,6 +34,11 @@ def is_cause_of(finding: Finding, context: CommandContext) -> bool:
         for version in (obj, apply_merge_patch(obj, _IN_STANDARD_MODE))
     )
     return _is_among(finding, assumed) and not _is_among(finding, other)
+
+
+def _may_configure_kserve(item: Unrendered) -> bool:
+    """Return False for an unrelated chart, template or path, which most repositories have."""
+    return item.form == "Setting" or Screen((), "", "").may_relate_unrendered(item)
 
 
 def _is_among(finding: Finding, others: tuple[Finding, ...]) -> bool:

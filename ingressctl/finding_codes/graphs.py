@@ -193,7 +193,7 @@ GRAPH_NOT_PUBLISHED = define(
     "warning",
     "graph stays unpublished",
     "the graph {graph} gets no public host, because {cause}",
-    "label the graph networking.kserve.io/visibility=cluster-local to keep it private; only if "
+    "label the graph {label}=cluster-local to keep it private; only if "
     "anyone may call its steps through it, use networking.kserve.io/visibility=exposed",
 )
 """Cause: A router calls its steps inside the cluster, so a public graph would let anyone call a
@@ -236,7 +236,7 @@ GRAPH_AWAITS_DECISION = define(
     "warning",
     "public graph awaits its owner's decision",
     "the graph was already public and stays so for now, although it calls {target}",
-    "label the graph networking.kserve.io/visibility=cluster-local to close its host, or "
+    "label the graph {label}=cluster-local to close its host, or "
     "networking.kserve.io/visibility=exposed to keep it",
 )
 """Cause: The graph's host was served before an upgrade or a takeover, and may be meant as a public
@@ -245,7 +245,8 @@ comes to reach anything else that is private or needs credentials.
 
 Example: ingressctl 0.12 published `pipeline`, which calls the private service `iris`. You upgrade.
 
-Fix: Set the graph's label `networking.kserve.io/visibility` to `cluster-local` or to `exposed`.
+Fix: Set the graph's label `networking.kserve.io/visibility` to `cluster-local` or to `exposed`. To
+close it in Knative mode, use `networking.knative.dev/visibility`.
 """
 
 GRAPH_CANNOT_BE_CLOSED = define(

@@ -60,8 +60,13 @@ def find_mistaken_label(obj: Raw, reader: Reader) -> Finding | None:
         for path, part in _list_parts(obj).items()
         if not (is_knative and get_text(part, "labels", KNATIVE_VISIBILITY) == CLUSTER_LOCAL)
     )
-    right = KNATIVE_VISIBILITY if is_knative else KSERVE_VISIBILITY
-    return _select_sign(visibility_mistakes.find(LabeledObject(obj, right, nested=nested), reader))
+    subject = LabeledObject(obj, select_label(obj, reader), nested=nested)
+    return _select_sign(visibility_mistakes.find(subject, reader))
+
+
+def select_label(obj: Raw, reader: Reader) -> str:
+    """Return the visibility label that works in the mode of a service or graph, in any set-up."""
+    return KNATIVE_VISIBILITY if is_in_knative_mode(obj, reader) else KSERVE_VISIBILITY
 
 
 def has_knative_sign(obj: Raw, reader: Reader) -> bool:

@@ -33,15 +33,13 @@ def find_obstacle(graph: Raw, reader: Reader) -> Finding | None:
         return None
     ref = ref_of(graph)
     if obstacle := publication.decide(graph, reader).obstacle:
-        cause = f"it calls {obstacle.describe()}"
-        return Finding.of(
-            codes.GRAPH_NOT_PUBLISHED, ref, obstacle.target, graph=ref.name, cause=cause
-        )
-    if takeover.is_left_unrouted(graph, reader) and not publication.is_decided(graph, reader):
-        return Finding.of(
-            codes.GRAPH_NOT_PUBLISHED, ref, graph=ref.name, cause="KServe gave it none"
-        )
-    return None
+        refs, cause = [ref, obstacle.target], f"it calls {obstacle.describe()}"
+    elif takeover.is_left_unrouted(graph, reader) and not publication.is_decided(graph, reader):
+        refs, cause = [ref], "KServe gave it none"
+    else:
+        return None
+    label = privacy_signs.select_label(graph, reader)
+    return Finding.of(codes.GRAPH_NOT_PUBLISHED, *refs, graph=ref.name, cause=cause, label=label)
 
 
 def find_open_host(graph: Raw, reader: Reader) -> Finding | None:
@@ -95,6 +93,7 @@ def report(graph: Raw, outcome: Outcome, reader: Reader, now: datetime) -> Outco
     if not tolerated:
         return outcome
     finding = _build_finding(codes.GRAPH_AWAITS_DECISION, graph, tolerated[0])
+    finding = finding.with_args(label=privacy_signs.select_label(graph, reader))
     text = f"{findings.format_message(finding)}; {findings.format_help(finding)}"
     events = (*outcome.events, Event("Warning", "VisibilityUndecided", text))
     return replace(outcome, findings=(*outcome.findings, finding), events=events)

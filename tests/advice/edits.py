@@ -138,7 +138,7 @@ def _read_command(match, advice, snapshot):
 
 
 def _apply_json_patch(obj, operations):
-    """Apply operations that each set a field or an item, or append one."""
+    """Apply operations that each set, append or remove a value."""
     obj = copy.deepcopy(obj)
     for operation in operations:
         keys = operation["path"].split("/")[1:]
@@ -146,6 +146,8 @@ def _apply_json_patch(obj, operations):
         parent = reduce(getitem, parents, obj)
         if last == "-":
             parent.append(operation["value"])
+        elif operation["op"] == "remove":
+            del parent[last]
         else:
             parent[last] = operation["value"]
     return obj

@@ -32,6 +32,8 @@ CLOSING = {
     "IC3602",
     "IC3630",
     "IC6010",
+    "IC6011",
+    "IC6012",
     "IC7409",
     "IC8005",
     "IC8006",
@@ -144,9 +146,15 @@ def _check_lost(advice, text, before, after):
     published = _list_published(before.snapshot)
     for (host, _), reached in before.answers.items():
         is_closed = advice.code in CLOSING and reached.is_open
+        is_closed |= advice.code == "IC5007" and _is_refused(after)  # no controller served it
         is_retired = re.search(r"\bonce\b", text) and host not in published
         if not (is_closed or is_retired or any(host == other for other, _ in after.answers)):
             yield f"it loses {host}"
+
+
+def _is_refused(after):
+    """Return whether the new provider keeps a host closed that asks for a private address."""
+    return any(item.code == "IC8013" for item in after.advice)
 
 
 def _list_published(snapshot):

@@ -67,7 +67,7 @@ class Change(NamedTuple):
 def parse(text, message, inputs):
     """Return each way to follow one alternative."""
     if match := re.match(r"use the (.*) provider", text):
-        return [Change(("--provider", name)) for name in re.split(", | or ", match[1])]
+        return [_select_provider(name) for name in re.split(", | or ", match[1])]
     if match := re.search(r"set (\w+)\.(\w+: \w+) in Istio's meshConfig", text):
         metadata = {"name": "istio", "namespace": "istio-system"}
         data = {"mesh": f"{match[1]}: {{{match[2]}}}"}
@@ -75,9 +75,18 @@ def parse(text, message, inputs):
         return [Change(objects=(config,))]
     flags = tuple(word for pair in _iter_flags(text, message, inputs) for word in pair)
     if re.search(r"admits the routes|NAMESPACE/NAME of a Gateway", text):
-        flags += ("--set", f"{_INGRESS}.kserveIngressGateway=advised/open")
-        return [Change(flags, (yaml.safe_load(_GATEWAY),))]
+        return [_add_gateway(flags)]
     return [Change(flags)] if flags else []
+
+
+def _select_provider(name):
+    flags = ("--provider", name)
+    return _add_gateway(flags) if name == "gateway_api" else Change(flags)
+
+
+def _add_gateway(flags):
+    setting = f"{_INGRESS}.kserveIngressGateway=advised/open"
+    return Change((*flags, "--set", setting), (yaml.safe_load(_GATEWAY),))
 
 
 def _iter_flags(text, message, inputs):

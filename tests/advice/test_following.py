@@ -25,8 +25,10 @@ NOT_DRAWN = {
     "IC5102": "only the controller reports it, during a restore",
     "IC5709": "it needs a cluster's webhook configurations",
     "IC5720": "it needs a cluster's webhook configurations",
+    "IC6011": "only the recordings have a graph from before a takeover",
     "IC7101": "only the controller reports it; IC7105 has the same remedy",
     "IC7102": "only the controller reports it",
+    "IC8015": "IC8006 has the same remedy, for the service that it names",
     "IC8053": "IC8007 has the same remedy",
     "reconcile/guard/approval.py": "it accepts the loss of hosts on purpose",
 }

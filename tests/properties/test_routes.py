@@ -68,7 +68,7 @@ def test_weights_of_a_rule_sum_to_100(seed: int, provider: str, compat: Compat) 
 
 def _backends(obj: Raw) -> Iterator[list[dict[str, Any]]]:
     spec = obj["spec"]
-    yield from (http["route"] for http in spec.get("http", ()))
+    yield from (http["route"] for http in spec.get("http", ()) if "route" in http)
     yield from (rule["backendRefs"] for rule in spec.get("rules", ()) if "backendRefs" in rule)
 
 

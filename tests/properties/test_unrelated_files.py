@@ -22,6 +22,17 @@ STRANGER = "zz"
 """Every added object has this in its name, so that its own results can be told apart."""
 _HOST_COUNT = re.compile(r"\n*\d+ hosts? (is|are) served, but none is similar\nhelp: .*")
 """This hint counts the added hosts too, and is omitted if there are no hosts."""
+_EXPORTS = (
+    "rollout-waits-for-pods",
+    "route-failure-condition-ignored",
+    "status-with-listener-name-ignored",
+    "vendor-route-condition-ignored",
+)
+KNOWN_EFFECTS = {
+    **dict.fromkeys(_EXPORTS, "manifests make an export a change, so every set-up is checked"),
+    "host-clash-beside-database": "with the first model, every set-up is checked",
+    "standard-model-told-to-rewrite-host": "a Knative Service makes the local gateway's 404 known",
+}
 FILES = {
     "vocab.json": '{"kind": 2, "spec": 3, "metadata": 4, "apiVersion": 5}',
     "devfile.yaml": "apiVersion: 1.0.0\nmetadata: {name: zz}\ncomponents: []",
@@ -92,7 +103,9 @@ def collect_answers(urls):
 
 
 @pytest.mark.parametrize("path", tiers.sample(INPUTS, 2), ids=lambda path: path.parent.name)
-def test_unrelated_additions_change_nothing(path, tmp_path, monkeypatch):
+def test_unrelated_additions_change_nothing(path, tmp_path, monkeypatch, request):
+    if cause := KNOWN_EFFECTS.get(path.parent.name):
+        request.applymarker(pytest.mark.xfail(reason=cause, raises=AssertionError, strict=True))
     monkeypatch.chdir(tmp_path)
     shutil.copytree(
         path.parent, ".", ignore=shutil.ignore_patterns("case.yaml"), dirs_exist_ok=True
@@ -112,10 +125,7 @@ def test_unrelated_additions_change_nothing(path, tmp_path, monkeypatch):
     chosen = chance.sample(list(objects.values()), len(objects) * 3 // 4)
     write({f"{chance.choice('az')}/{index}.yaml": item for index, item in enumerate(chosen)})
     write({f"other/{name}": text for name, text in FILES.items()})
-    after = collect_answers(urls)
-    if "serving.kserve.io" not in path.read_text():  # the first model makes the set-up matter
-        after["findings"] = [item for item in after["findings"] if "IC1710" not in str(item)]
-    assert after == before
+    assert collect_answers(urls) == before
 
 
 @pytest.mark.slow

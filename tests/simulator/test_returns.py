@@ -126,6 +126,25 @@ def test_an_abort_undoes_a_promotion_for_good(pinned):
     assert read_progress(pinned.stored).stage == "RolledBack"
 
 
+@pytest.mark.parametrize("is_known", [False, True], ids=["new", "rejected before"])
+def test_a_rollback_of_the_next_model_undoes_no_promotion(pinned, is_known):
+    def reject_v3():
+        pinned.cluster.apply(build_service(build_model("v3"), SLOW, "Knative"))
+        serve(pinned.cluster, 10)
+        if read_progress(pinned.stored).phase != "RolledBack":
+            abort(pinned)
+
+    if is_known:
+        pinned.deploy(build_service(V1, QUICK, "Knative"))
+        reject_v3()
+    promote_v2(pinned)
+    reject_v3()
+    for seconds in (10, 300):
+        serve(pinned.cluster, seconds)
+        assert list_reached(pinned.cluster) == {"v2"}
+    assert read_progress(pinned.stored).stage == "RolledBack"
+
+
 @pytest.mark.parametrize("is_reverted", [False, True])
 def test_an_abort_returns_neither_to_stopped_pods_nor_to_a_reverted_model(pinned, is_reverted):
     promote_v2(pinned)

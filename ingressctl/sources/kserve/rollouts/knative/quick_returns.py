@@ -70,6 +70,15 @@ def find_previous(scope: ServiceScope, stable: str, pin: Pin, stored: Progress) 
     return name if name and (is_aborting or _is_running(revision_state.read(scope, name))) else ""
 
 
+def forget_previous(
+    pins: dict[str, Pin], progress: Progress, stored: Progress | None
+) -> dict[str, Pin]:
+    """Drop the previous revisions once another model follows, whose rollback is no such abort."""
+    if stored and stored.has_same_model(progress):
+        return pins
+    return {name: replace(pin, previous="") for name, pin in pins.items()}
+
+
 def _is_running(revision: Revision) -> bool:
     return revision.is_available and revision.has_ready_pod
 

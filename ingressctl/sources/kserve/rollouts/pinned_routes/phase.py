@@ -106,7 +106,8 @@ def _roll_out(scope: ServiceScope, plan: Plan, outcome: Outcome, now: datetime) 
         outcome = acceptance.warn(outcome, "RolloutHalted", halt)
     observed = replace(observed, is_quota_full=halts.is_status_blocked(scope, canary))
     pins = {item.name: replace(item.pin, is_waiting=item.has_new_model) for item in followers}
-    observed = replace(observed, pins={canary.name: canary.pin, **pins})
+    pins = quick_returns.forget_previous({canary.name: canary.pin, **pins}, progress, stored)
+    observed = replace(observed, pins=pins)
     progress = replace(progress, kserve=observed)
 
     patches = (

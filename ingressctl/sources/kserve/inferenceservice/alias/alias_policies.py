@@ -11,12 +11,11 @@ from collections.abc import Iterator, Mapping, Sequence
 from itertools import product
 from typing import NamedTuple
 
-from ingressctl.api.access.settings import IN_CLUSTER
+from ingressctl.api.access.settings import API_KEYS, IN_CLUSTER, JWT
 from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.kserve.inferenceservices import Component, InferenceService
 from ingressctl.api.refs import Ref, annotations_of, labels_of
 from ingressctl.core import naming
-from ingressctl.core.access.policy import requires_credentials
 from ingressctl.core.kinds import (
     AUTHORIZATION_POLICY,
     DEPLOYMENT,
@@ -168,7 +167,8 @@ def _iter_bypassed_egress(
     service: InferenceService, gateway: LocalGateway, reader: Reader
 ) -> Iterator[Ref]:
     """Yield the egress policies whose pods would gain a way to a private or protected model."""
-    if cluster_local.is_marked_private(service.raw) or requires_credentials(service.raw):
+    has_credentials = API_KEYS in service.annotations or JWT in service.annotations
+    if has_credentials or cluster_local.is_marked_private(service.raw):
         proxy, port = _read_proxy(gateway, reader), _list_ports(service, reader)[0]
         for backend in _list_backends(service, reader).values():
             yield from network_policies.iter_bypassed_egress(proxy, (backend, port), reader)

@@ -39,3 +39,20 @@ def test_the_mode_behind_an_application_set(tmp_path, old, new, level):
     assert [line.split()[0] for line in out.splitlines() if "[IC1302]" in line] == (
         [level] if level else []
     )
+
+
+@pytest.mark.parametrize(
+    ("chart", "template", "level"),
+    [
+        ("ingress-nginx", "kind: Gateway", "error"),
+        ("redis", "apiVersion: serving.kserve.io/v1beta1\nkind: InferenceService", "error"),
+        ("opendatahub", "kind: Service", "info"),
+        ("redis", "kind: ConfigMap\nmetadata: {name: inferenceservice-config}", "info"),
+    ],
+    ids=["gateways", "another model", "a distribution of KServe", "KServe's ConfigMap"],
+)
+def test_which_unread_parts_may_set_the_mode(tmp_path, chart, template, level):
+    text = (REPROS["unrelated-release-hides-error"] / "input.yaml").read_text()
+    (tmp_path / "input.yaml").write_text(text.replace("chart: redis", f"chart: {chart}"))
+    (tmp_path / "object.yaml.j2").write_text(template)
+    assert f"{level} [IC1302]" in run(*CHECK, tmp_path).out

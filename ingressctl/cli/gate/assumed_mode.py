@@ -2,17 +2,21 @@
 
 from __future__ import annotations
 
+import re
+
 from ingressctl.api.formats.merge_patch import apply_merge_patch
 from ingressctl.api.kserve.inferenceservices import KIND, MODE_ANNOTATION
 from ingressctl.api.refs import annotations_of, uid_of
 from ingressctl.cli.inputs.command_context import CommandContext
 from ingressctl.core.results.outcome import Finding
-from ingressctl.plan.coverage.screening import Screen
+from ingressctl.plan.coverage.relations import SERVING_PRODUCT
 from ingressctl.plan.repository.unrendered import Unrendered
 from ingressctl.reconcile.admission import admission_review
 from ingressctl.reconcile.resources import cache_filter
 
 _IN_STANDARD_MODE = {"metadata": {"annotations": {MODE_ANNOTATION: "Standard"}}}
+_KSERVE_SETTINGS = re.compile(rb"inferenceservice-config|(?<!/)[dD]eploymentMode|kserve(?!\.io)")
+"""Text of KServe's ConfigMap, chart values or installation, but not of a model's manifest."""
 
 
 def is_cause_of(finding: Finding, context: CommandContext) -> bool:
@@ -37,8 +41,10 @@ def is_cause_of(finding: Finding, context: CommandContext) -> bool:
 
 
 def _may_configure_kserve(item: Unrendered) -> bool:
-    """Return False for an unrelated chart, template or path, which most repositories have."""
-    return item.form == "Setting" or Screen((), "", "").may_relate_unrendered(item)
+    """Return False for the chart, template or path of an application, a gateway or a model."""
+    if item.form == "Setting" or re.search(SERVING_PRODUCT, item.source.lower()):
+        return True
+    return any(_KSERVE_SETTINGS.search(part.data) for part in item.parts.values())
 
 
 def _is_among(finding: Finding, others: tuple[Finding, ...]) -> bool:

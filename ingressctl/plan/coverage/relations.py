@@ -80,10 +80,10 @@ _PRODUCTS = {
     "traefik": r"traefik",
 }
 """A pattern for each gateway product, matched against chart, repository and ConfigMap names."""
-_SERVING_PRODUCT = (
+SERVING_PRODUCT = (
     r"kserve|knative|ingressctl|llm-?d\b|inference-?pool|rhods|rhoai|openshift-ai|opendatahub"
 )
-ANY_PRODUCT = "|".join((_SERVING_PRODUCT, *_PRODUCTS.values()))
+ANY_PRODUCT = "|".join((SERVING_PRODUCT, *_PRODUCTS.values()))
 _GATEWAY_CONFIG_NAME = re.compile(r"(?:[a-z]+-)*(?:controller|config)|[a-z]+")
 """The form of a gateway's own ConfigMap, such as ``ingress-nginx-controller`` or ``istio``."""
 _NAMESPACED_NAME = re.compile(r"(?<![\w./-])([a-z][a-z0-9-]*)/([a-z][a-z0-9-]*)")
@@ -151,7 +151,7 @@ class RelatedObjects:
 
     def names_product(self, text: str) -> bool:
         """Return whether a text names KServe, Knative or a gateway that the models use."""
-        patterns = (_SERVING_PRODUCT, *(_PRODUCTS[name] for name in sorted(self._products)))
+        patterns = (SERVING_PRODUCT, *(_PRODUCTS[name] for name in sorted(self._products)))
         return bool(re.search("|".join(patterns), text.lower()))
 
     def _search(self) -> None:
@@ -197,7 +197,7 @@ class RelatedObjects:
         ref = ref_of(obj)
         text = f"{ref.kind} {ref.name} {get_text(obj, 'spec', 'url')}"
         # The models of a platform are often kept in other repositories.
-        if ref.kind == "Subscription" and re.search(_SERVING_PRODUCT, text.lower()):
+        if ref.kind == "Subscription" and re.search(SERVING_PRODUCT, text.lower()):
             return True
         if not self._models:
             return False

@@ -64,10 +64,10 @@ def test_everyday_changes_fit_on_a_screen(preview, mode, provider):
         before, after = build_change(name, mode)
         result = preview([before], [after], "-o", "human", "--provider", provider, mode=mode)
         text = result.out + result.err
-        assert result.code == 1, text
-        is_unsplit = (name, mode, provider) == ("canary", "Standard", "ingress")
-        first = "A canary gets no traffic" if is_unsplit else "InferenceService ns/iris"
-        assert text.startswith(first), text
+        if (name, mode, provider) == ("canary", "Standard", "ingress"):
+            assert (result.code, "never reach a canary (IC3230)" in text) == (2, True), text
+        else:
+            assert (result.code, text.startswith("InferenceService ns/iris")) == (1, True), text
         assert len(text.splitlines()) <= 24, text
         assert max(map(len, text.splitlines())) <= 100, text
         assert text.count("notice:") <= 1, text

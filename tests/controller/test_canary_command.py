@@ -175,7 +175,7 @@ async def test_watch_prints_changes_until_interrupted(kubeconfig, cli):
     finally:
         process.terminate()
         await process.communicate()
-    assert process.returncode == -signal.SIGTERM
+    assert process.returncode == 128 + signal.SIGTERM
 
 
 @pytest.mark.slow

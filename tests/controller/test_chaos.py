@@ -17,6 +17,7 @@ from typing import Any
 import pytest
 
 from ingressctl.cluster.controller.mass_change_guard import GuardOptions
+from ingressctl.core.status.route_status import SERVED_ANNOTATION
 from tests.apiserver import builders, fake_controllers
 from tests.apiserver.replica import (
     FAST,
@@ -87,6 +88,9 @@ def state(server: ApiServer) -> dict[str, Any]:
 
 
 def _timeless(value: Any) -> Any:
+    if isinstance(value, dict) and SERVED_ANNOTATION in value:
+        # The earlier entries are history: they depend on which edits served before the next one.
+        return value | {SERVED_ANNOTATION: json.loads(value[SERVED_ANNOTATION])[-1]}
     if isinstance(value, dict):
         aside = ("lastTransitionTime", "observedGeneration")
         return {key: _timeless(inner) for key, inner in value.items() if key not in aside}

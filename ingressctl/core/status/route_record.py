@@ -25,7 +25,7 @@ from ingressctl.api import backups
 from ingressctl.api.formats import compression
 from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.records import replace
-from ingressctl.api.refs import Owner, Raw, owner_of
+from ingressctl.api.refs import Owner, Raw, Ref, owner_of
 from ingressctl.core.control_annotations import PROVISIONAL_HOSTS
 from ingressctl.core.model import Route, Service
 
@@ -106,6 +106,19 @@ def build_update(obj: Raw, routes: tuple[Route, ...]) -> str | None:
     if len(data) > MAX_JSON_BYTES or len(text) > MAX_STORED_BYTES:
         text = TOO_LARGE
     return None if text == stored else text
+
+
+def differs_only_in_rules(obj: Raw, routes: tuple[Route, ...]) -> bool:
+    """Return whether the record already has the hosts, gateways and access policies of `routes`."""
+    recorded = read(obj)
+    return recorded is not None and _drop_rules(recorded) == _drop_rules(routes)
+
+
+def _drop_rules(routes: tuple[Route, ...]) -> dict[Ref, Route]:
+    return {
+        route.ref: replace(route, groups=tuple(replace(item, rules=()) for item in route.groups))
+        for route in map(_drop_metadata, routes)
+    }
 
 
 def with_text(status: Status, text: str | None) -> Status:

@@ -161,6 +161,9 @@ def _add_route_record(plan: WritePlan, obj: Raw, step: ReconcileResult) -> Write
         return plan
     status = plan.status
     if status is None:
+        routes = step.output.routes
+        if step.outcome.defers_record and route_record.differs_only_in_rules(obj, routes):
+            return plan
         stored = route_status.decode(obj, is_shared=True) if plan.shares_status else obj
         status = stored.get("status") or {}
     return replace(plan, status=route_record.with_text(status, record), is_transient=False)

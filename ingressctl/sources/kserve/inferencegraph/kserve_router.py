@@ -2,11 +2,13 @@
 
 KServe copies each address into the router's arguments, but does not watch the services. Any write
 to the graph makes it copy them again, so a status annotation changes when the router is outdated.
+For the same reason, writes that can wait do so until a new address has pods.
 """
 
 from __future__ import annotations
 
 import hashlib
+from collections.abc import Iterator
 from typing import NamedTuple
 
 from ingressctl.api import calls
@@ -30,6 +32,8 @@ class RouterUpdate(NamedTuple):
 
     resolved: ConditionState = ConditionState("True")
     request: str = ""
+    is_premature: bool = False
+    """Whether a write to the graph may make KServe give the router an address without pods."""
 
 
 def check(scope: GraphScope) -> RouterUpdate:
@@ -39,30 +43,40 @@ def check(scope: GraphScope) -> RouterUpdate:
     router = router_status.get_workload(scope)
     if router is None:
         return RouterUpdate()
-    moved = _find_moved_hosts(scope, router)
+    steps = list(_iter_steps(scope, router))
+    moved = {host for called, service in steps if (host := _get_address_host(service)) != called}
     # KServe publishes an address before it has pods, and updates all steps together.
     if moved and all(_is_serving(scope, host) for host in moved):
         # With the generation, the value also changes if the same move is needed twice.
         text = f"{router['metadata'].get('generation')} {sorted(moved)}"
         return RouterUpdate(_UPDATING, hashlib.sha256(text.encode()).hexdigest()[:16])
     was_updating = conditions.get_reason(scope.graph.status, status.RESOLVED) == _UPDATING.reason
+    is_premature = bool(moved) or any(_is_about_to_move(scope, *step) for step in steps)
     if was_updating and (moved or not workload_progress.is_rolled_out(router)):
-        return RouterUpdate(_UPDATING)
-    return RouterUpdate()
+        return RouterUpdate(_UPDATING, is_premature=is_premature)
+    return RouterUpdate(is_premature=is_premature)
 
 
-def _find_moved_hosts(scope: GraphScope, router: Raw) -> set[str]:
-    """Return the new hosts of the services that the router calls at another one."""
-    called, moved = {call.field: call.host for call in calls.list_calls(router)}, set()
+def _iter_steps(scope: GraphScope, router: Raw) -> Iterator[tuple[str, Raw]]:
+    """Yield the host that the router calls and the service, for the steps that KServe resolves."""
+    called = {call.field: call.host for call in calls.list_calls(router)}
     for call in calls.list_calls(scope.graph.raw):
         if not (call.target and call.target.group_kind == inferenceservices.KIND):
             continue
         service = scope.reader.get(call.target)
         if service is None or call.field not in called or _is_own_host(called[call.field], service):
             continue
-        if (host := _get_address_host(service)) != called[call.field]:
-            moved.add(host)
-    return moved
+        yield called[call.field], service
+
+
+def _is_about_to_move(scope: GraphScope, called: str, obj: Raw) -> bool:
+    """Return whether KServe has yet to replace a component's address with one that has no pods."""
+    service = inferenceservices.parse_lenient(obj)
+    name = called.partition(".")[0].removesuffix(inferenceservices.LEGACY_SUFFIX)
+    if service is None or name == service.name:
+        return False
+    entry = service.object_name("predictor" if service.spec.transformer is None else "transformer")
+    return entry != name and not _is_serving(scope, entry)
 
 
 def _is_own_host(host: str, service: Raw) -> bool:

@@ -158,7 +158,8 @@ def _reconcile_running(scope: GraphScope, guard_tags: Callable[[], TagGuard]) ->
     if new_status is not None and update.request:
         key = route_status.ROUTER_ANNOTATION
         new_status = route_status.annotate(new_status, key, update.request)
-    return _build_outcome(scope, children, route_result, new_status, errors=scaler_errors)
+    outcome = _build_outcome(scope, children, route_result, new_status, errors=scaler_errors)
+    return replace(outcome, defers_record=update.is_premature)
 
 
 def _reconcile_route(scope: GraphScope, router: ConditionState) -> GraphRoutingResult:

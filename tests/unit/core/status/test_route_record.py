@@ -95,3 +95,11 @@ def test_routes_past_the_limit_replace_the_record():
     stored = with_record(route_record.build_update(stored, routes))
     assert route_record.read(stored) is None
     assert route_record.build_update(stored, routes) is None
+
+
+def test_only_rules_may_wait_to_be_recorded():
+    recorded = with_record(route_record.build_update(IRIS, build_routes()))
+    assert route_record.differs_only_in_rules(recorded, build_routes(namespace="other"))
+    assert not route_record.differs_only_in_rules(recorded, build_routes(host="new.example.com"))
+    assert not route_record.differs_only_in_rules(recorded, ())
+    assert not route_record.differs_only_in_rules(IRIS, build_routes())

@@ -21,7 +21,7 @@ from ingressctl.proxy.local.gateway import LocalGateway
 from ingressctl.proxy.xds.resource_store import Nack
 from tests.ports import allocate_port
 
-GRPC_STATUS = {"12": 404, "14": 503}
+GRPC_STATUS = {"12": 404, "13": 400, "14": 503}
 
 
 class StubFacts:

@@ -16,7 +16,7 @@ from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.core.table import Request, Table
 from ingressctl.plan.explain import tracer
-from ingressctl.plan.explain.model import Branch
+from ingressctl.plan.explain.model import Branch, iter_leaves
 from ingressctl.plan.manifests import overlay
 from ingressctl.plan.manifests.loader import Document
 from ingressctl.plan.routing import gateway_topology, proxy_routes
@@ -26,6 +26,9 @@ from tests.envoy.rig import Rig
 from tests.envoy.traces import NOW, ends
 
 REQUESTS = 12
+REFUSED = 400
+"""The status for a tag that the gateway cannot deliver."""
+Prediction = list[tuple[Branch, str] | None] | int
 
 
 def routes_of(made: worlds.GeneratedCluster) -> proxy_routes.ServedRoutes:
@@ -50,24 +53,27 @@ def requests_of(
         yield Request(one.method, host, one.path, one.headers)
 
 
-def predict(
-    request: Request, table: Table, served: proxy_routes.ServedRoutes
-) -> list[tuple[Branch, str] | None]:
+def predict(request: Request, table: Table, served: proxy_routes.ServedRoutes) -> Prediction:
     settings, providers = Settings(provider="envoy"), registry.load_providers()
     answer = tracer.explain(
         request, served.snapshot, settings, providers=providers, carried=(table,)
     )
     if answer.private:
         return [None]
-    of_envoy = (attempt for attempt in answer.attempts if attempt.provider == "envoy")
+    of_envoy = [attempt for attempt in answer.attempts if attempt.provider == "envoy"]
+    if {leaf.status for attempt in of_envoy for leaf in iter_leaves(attempt)} == {REFUSED}:
+        return REFUSED
     found = [end for attempt in of_envoy for end in ends(attempt)]
     return found or [None]
 
 
-async def check(rig: Rig, request: Request, wanted: list[tuple[Branch, str] | None]) -> bool:
+async def check(rig: Rig, request: Request, wanted: Prediction) -> bool:
     """Send one request and compare; whether it reached a model."""
     status, seen = await rig.ask(request.method, request.path, request.host, dict(request.headers))
     text = f"{request} went to {seen or status}, explain says {wanted}"
+    if REFUSED in (status, wanted):
+        assert status == wanted, text
+        return False
     if status == 404 or None in wanted:
         assert status == 404, text
         assert set(wanted) == {None}, text

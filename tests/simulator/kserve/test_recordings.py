@@ -86,6 +86,7 @@ def test_the_stand_in_repeats_a_recorded_history(name):
     with KServeCluster("istio") as cluster:
         cluster.apply(recordings.RUNTIME, secret(namespace=name))
         cluster.pods.default_start_seconds = 6
+        cluster.kserve.has_webhook = False  # the recordings have KServe's own traffic targets
         for step in HISTORIES[name]:
             cluster.kserve.writes.clear()
             apply(step, cluster)

@@ -162,6 +162,8 @@ def _lower_group(group: HostGroup, limits: Limits, lost: _Losses) -> HostGroup:
         lost |= {f"in-cluster host {host.name}": "minor" for host in full_hosts}
         return replace(group, entries=(), rules=())
     rules = [kept for rule in group.rules if (kept := _lower_rule(rule, limits, lost))]
+    if all(rule.refusal for rule in rules) and not all(rule.refusal for rule in group.rules):
+        rules = []  # the refusals would claim a host on which nothing is served
     return replace(group, hosts=hosts, entries=entries, rules=tuple(rules))
 
 

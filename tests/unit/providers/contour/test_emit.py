@@ -46,6 +46,14 @@ def test_a_tag_wins_over_the_sticky_cookie():
     assert get_destination(send(cluster, headers=both)) == "iris-predictor"
 
 
+@pytest.mark.parametrize("mode", ["Standard", "Knative"])
+def test_refused_tags_do_not_claim_the_host_of_paths_that_are_not_served(mode):
+    annotations = {"serving.kserve.io/enable-tag-routing": "true"}
+    hosts = {"pathTemplate": "/{{ .Namespace }}/{{ .Name }}", "pathTemplateHosts": ["api.test"]}
+    served = list_hosts(serve(service(mode), annotations, **hosts))
+    assert served.keys() == list_hosts(serve(service(mode), annotations)).keys()
+
+
 @pytest.mark.parametrize("build", [service, graph])
 def test_tls_redirect_and_cors(build):
     cluster = serve(

@@ -200,6 +200,16 @@ def test_a_canary_that_is_down_is_not_taken_for_a_failing_gateway():
         assert cluster.api.objects[ALIAS]["spec"]["externalName"] == target
 
 
+def test_nor_is_a_stable_predictor_that_is_down():
+    with Cluster(installations.ISTIO, 1) as cluster:
+        apply(cluster, *PREREQUISITES, build_service(percent=1))
+        target = cluster.api.objects[ALIAS]["spec"]["externalName"]
+        cluster.pods.break_version("v1")
+        for _ in range(30):
+            cluster.run(2)
+            assert cluster.api.objects[ALIAS]["spec"]["externalName"] == target
+
+
 def test_where_the_controller_cannot_send_the_probe_the_annotation_decides():
     with Cluster(installations.ISTIO, 1) as cluster:
         cluster.network.is_controller_isolated = True

@@ -34,9 +34,12 @@ def build_probe(split: InClusterRouting, context: RoutingContext) -> AliasProbe 
         return None
     ready = {item["name"] for item in draft.fields.get("canaryStatuses") or () if item.get("ready")}
     names = [service.canary_name(item) for item in service.canaries if item.predictor.name in ready]
+    predictor = context.get_backend_name("predictor")
     if draft.former or readiness.is_ready("predictor", draft.conditions):
-        names.insert(0, context.get_backend_name("predictor"))
-    if not names:
+        names.insert(0, predictor)
+    elif names:  # the route may lead to it, and its outage is no failure of the gateway
+        names.append(predictor)
+    else:
         return None
     ports = service_ports.get_ports(service.namespace, names[0], reader)
     is_grpc = bool(ports.grpc and not ports.rest)

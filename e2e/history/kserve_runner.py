@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import re
 import shlex
 import time
 from collections.abc import Mapping
@@ -153,12 +154,13 @@ class BesideHistory(KServeHistory):
         return objects
 
     def _preview(self, state: State) -> None:
-        """Take the warnings from the edit as its owner first sees it. A consent silences them."""
+        """Add the warnings that the edit's owner first sees. A refusal names its harm's code."""
         super()._preview(state)
         manifest = shlex.quote(yaml.safe_dump_all(self._service.build(state)))
         command = f"ingressctl preview -f - -o traffic-json --exit-zero <<< {manifest}"
-        findings = json.loads(self._shell.run(command))["findings"]
-        self._warnings = {item["code"] for item in findings if item["level"] != "info"}
+        findings = json.loads(self._shell.run(f"{command} || [ $? = 2 ]"))["findings"]
+        warnings = [item for item in findings if item["level"] != "info"]
+        self._warnings |= set(re.findall(r"IC\d{4}", json.dumps(warnings)))
 
     def _apply(self, state: State) -> None:
         """Let the previous step end: an old router's exit makes KServe reconcile the graph."""

@@ -5,6 +5,7 @@ from datetime import UTC, datetime
 
 import pytest
 
+from ingressctl.api.formats.mappings import omit_keys
 from ingressctl.api.records import replace
 from ingressctl.api.refs import ref_of
 from ingressctl.core.results.outcome import Origin
@@ -28,6 +29,8 @@ OTHER_MOMENT = {
     "bk2/13-revert-slow": "recorded before the new revision was ready",
     "bk2/14-abort-during-revert": "a preview does not assume that an earlier edit's pods start",
     "bs3/02-plan": "recorded after the rollout's last step, while a preview shows its first",
+    "bs3/11-rename-predictor": "recorded before the webhook refused this edit",
+    "bs5/08-rename": "recorded before the webhook refused this edit",
 }
 
 
@@ -79,13 +82,29 @@ def has_stale_router(step):
     return step.setup == "beside" and "graph" not in step.name
 
 
+def iter_promoted_tags(step):
+    """In the recorded release of ingressctl, a canary lost its tag when it was promoted by name."""
+    for obj in step.read_after():
+        if obj["kind"] == "InferenceService" and (name := obj["spec"]["predictor"].get("name")):
+            yield f"{name}-m-predictor"
+
+
 def check_hosts(step, traffic):
     """The report names the hosts that close and open, and each host has the recorded shares."""
     old = read_recorded_hosts(step.read_before(), step, traffic)
     new = read_recorded_hosts(step.read_after(), step, traffic)
-    predicted = resolve_public_hosts(traffic.after)
+    kept_tags = [f"{name}-{step.history}.example.com" for name in iter_promoted_tags(step)]
+    old, new, predicted = (
+        omit_keys(hosts, *kept_tags) for hosts in (old, new, resolve_public_hosts(traffic.after))
+    )
     assert predicted.keys() == new.keys()
-    public = [change for change in traffic.changes if change.is_public]
+    # A host stays open if only a tag is refused there.
+    public = [
+        change
+        for change in traffic.changes
+        if change.is_public and not (change.request and change.request.headers)
+        if change.host not in kept_tags
+    ]
     assert {item.host for item in public if item.after is None} == old.keys() - new.keys()
     assert {item.host for item in public if item.before is None} == new.keys() - old.keys()
     for host, destination in predicted.items():
@@ -103,6 +122,8 @@ def check_responses(step, traffic):
     }
     for name, response in step.read_log("outside").items():
         if name == "g":  # a router passes on the response of its step, even a 404
+            continue
+        if name in iter_promoted_tags(step):
             continue
         assert (name not in predicted) == (response == "404"), name
         if response == "401":

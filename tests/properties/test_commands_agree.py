@@ -8,6 +8,7 @@ from urllib.parse import urlsplit
 import pytest
 import yaml
 
+from ingressctl.api.annotations.keys import ALLOW_EDIT
 from tests import builders, tiers
 from tests.cli.cli_runner import run
 from tests.cli.conftest import alone  # noqa: F401
@@ -151,7 +152,11 @@ def test_commands_agree_on_manifests(seed, tmp_path):
     before, after = rng.choice(cases)
     base = write(tmp_path / "before.yaml", [config, *before])
     edit = write(tmp_path / "after.yaml", after)
-    assert_agreement(Commands("-f", edit, "--against", base, *SETUPS[seed % len(SETUPS)].split()))
+    flags = ("-f", edit, "--against", base, *SETUPS[seed % len(SETUPS)].split())
+    if consent := re.search(rf"{ALLOW_EDIT}:\s+(\S+)", run("preview", *flags).err):
+        new["metadata"].setdefault("annotations", {})[ALLOW_EDIT] = consent[1]
+        write(tmp_path / "after.yaml", after)
+    assert_agreement(Commands(*flags))
 
 
 RECORDED = ("as/02", "as/04", "as/06", "ak/02", "ak/04", "bs/02", "bs/04", "bk/02", "bk/04")

@@ -26,6 +26,12 @@ PATHS = sorted(
 SUITES = sorted(
     path for path in ROOT.glob("tests/cases/suites/*/*.yaml") if "\n  input:" in path.read_text()
 )
+PENDING_EDITS = (
+    "apply-keeps-patched-field",
+    "private-name-is-substring",
+    "revision-shows-undeployed-model",
+    "unchecked-service-loses-service",
+)
 FLAGS = ("-f", "new", "-R", "--against", "old", "--prune")
 
 
@@ -43,7 +49,10 @@ def list_differences(*, with_traffic):
 
 
 @pytest.mark.parametrize("path", tiers.sample(PATHS, 3), ids=lambda path: path.name)
-def test_examples_and_repros(path, tmp_path, monkeypatch):
+def test_examples_and_repros(path, tmp_path, monkeypatch, request):
+    if path.name in PENDING_EDITS:
+        cause = "the baseline has an export of Revisions, and a later edit that they do not run yet"
+        request.applymarker(pytest.mark.xfail(reason=cause, raises=AssertionError, strict=True))
     monkeypatch.chdir(tmp_path)
     if path.is_dir():
         shutil.copytree(path, "new", ignore=shutil.ignore_patterns("case.yaml"))

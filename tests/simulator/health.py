@@ -71,6 +71,8 @@ class Health:
             self._report(ref_of(obj), f"Warning {event.reason}: {event.message}")
 
     def _report(self, ref, text):
+        if ref.kind == "DomainMapping" and "ProtectionNotEnforced" in text and self._may_withhold:
+            return  # its only host is withheld
         # Until its watch reports a deletion, the controller may still warn about the object.
         exists = ref in self._cluster.api.objects
         if exists and not self._is_excused and ref in self._desired.build():

@@ -193,7 +193,9 @@ def test_no_refusal_names_a_private_tag(caller, gateway):
             text = json.dumps([obj.get("spec") for obj in cluster.api.objects.values()])
             return set(re.findall(r"-m-predictor\S* for (latest|prev)\b", text))
 
-        refused = set() if "graph_timeout" in caller else {"latest", "prev"}  # a router forwards it
+        # A router forwards the tag, but only Istio gives it an address that reads the header.
+        is_delivered = "graph_timeout" in caller and gateway == "istio"
+        refused = set() if is_delivered else {"latest", "prev"}
         assert list_named_tags() == refused
         patch(cluster, PRIVATE_TAG, labels={KNATIVE_LABEL: "cluster-local"})
         assert list_named_tags() == refused - {"latest"}

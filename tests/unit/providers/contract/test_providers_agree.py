@@ -14,6 +14,7 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
+from ingressctl.api import calls
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Ref, controller_of, group_of
 from ingressctl.cli import plugins
@@ -58,7 +59,7 @@ class Output:
         return next((answer for answer in answers if isinstance(answer, Hop)), answers[0])
 
     def owners(self, *answers: Hop | NoRoute) -> set[Ref]:
-        """The InferenceServices whose rules matched or were tried."""
+        """The owners whose rules matched or were tried, and the steps of a graph among them."""
         sources = {loss.source for answer in answers for loss in answer.losers}
         sources |= {answer.rule.source for answer in answers if isinstance(answer, Hop)}
         found = set()
@@ -67,7 +68,8 @@ class Output:
             if owner:
                 group = group_of(owner["apiVersion"])
                 found.add(Ref(group, owner["kind"], source.namespace, owner["name"]))
-        return found
+        graphs = (self.snapshot.get(ref) for ref in found if ref.kind == "InferenceGraph")
+        return found | {call.target for graph in graphs for call in calls.list_calls(graph)}
 
 
 def output(generated: worlds.GeneratedCluster, provider: str) -> Output:

@@ -137,19 +137,15 @@
 
 # ingressctl's annotations
 - {settings: "annotation:ingressctl.dev/approve-change", cells: "*", reported: true}
-- {settings: "annotation:ingressctl.dev/waive-ingress-protection", cells: Knative, reported: true}
 - settings: "annotation:ingressctl.dev/waive-gateway-protection"
   cells: "*"
   inert: It applies when a service with a SecurityPolicy moves to another provider.
 - {settings: "annotation:ingressctl.dev/https-redirect", cells: ingress contour, reported: true}
-- {settings: "annotation:*/cors */tag-header", cells: ingress, reported: true}
-- settings: "annotation:ingressctl.dev/rate-limit */mirror */sticky-cookie"
+- {settings: "annotation:*/cors", cells: ingress, reported: true}
+- settings: "annotation:ingressctl.dev/rate-limit */mirror */sticky-cookie */tag-header"
   cells: Standard/ingress
   reported: true
-- settings: "annotation:*/split-in-cluster"
-  cells: Standard/ingress Standard/contour Standard/envoy
-  reported: true
-- {settings: "annotation:ingressctl.dev/weights", cells: contour, reported: true}
+- {settings: "annotation:ingressctl.dev/weights", cells: Knative/contour, reported: true}
 - settings: "annotation:*/client-rate-limit */protect-in-cluster */sticky-seconds"
   cells: Standard/ingress
   inert: *unsupported
@@ -160,9 +156,10 @@
 - settings: "annotation:*/split-in-cluster"
   cells: Knative
   inert: Knative always splits requests from inside the cluster.
-- settings: "annotation:ingressctl.dev/weights ingressctl.dev/paused"
+- settings: "annotation:ingressctl.dev/paused"
   cells: "*"
-  inert: It decides how an existing object is updated, not what is generated.
+  inert: &on-update It decides how an existing object is updated, not what is generated.
+- {settings: "annotation:ingressctl.dev/weights", cells: Knative Standard/ingress, inert: *on-update}
 - settings: "annotation:ingressctl.dev/ignore"
   cells: "*"
   inert: It only suppresses findings.
@@ -171,7 +168,6 @@
   inert: It only lets one edit pass admission.
 
 # KServe's and Knative's labels and annotations
-- {settings: "label:serving.knative.dev/visibility", cells: "*", reported: true}
 - {settings: "annotation:*.knative.dev/*", cells: Standard, reported: true}
 - settings: "annotation:*/m??-scale */minScale networking.knative.dev/* */rolloutDuration */autoscalerClass"
   cells: Knative

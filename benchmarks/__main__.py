@@ -6,8 +6,6 @@ and ``--long`` selects all others. The exit code is 1 if a figure has regressed 
 fails. A missed goal is only printed.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import platform

@@ -4,8 +4,6 @@ Prints JSON. CPU is that of the Envoy process, over alternating batches of reque
 and a protected one. Memory is its peak resident set, as a percentage of the chart's limit.
 """
 
-from __future__ import annotations
-
 import asyncio
 import json
 import re

@@ -10,8 +10,6 @@ HTTP/1.1 connection. The scenarios are:
     up_floor  `up` without an activator, in front of a backend that never answers
 """
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 import json

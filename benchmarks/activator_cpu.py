@@ -8,8 +8,6 @@
     many      REVISIONS warm revisions, each with one request per second
 """
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 import functools

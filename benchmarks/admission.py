@@ -6,8 +6,6 @@ skips the write to etcd, whose variance would hide the difference. No runtime is
 stored services get a status but no workloads.
 """
 
-from __future__ import annotations
-
 import asyncio
 import copy
 import os

@@ -1,7 +1,5 @@
 """The benchmarks: their commands, the figures to report and their limits."""
 
-from __future__ import annotations
-
 import itertools
 from dataclasses import dataclass
 

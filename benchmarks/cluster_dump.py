@@ -4,8 +4,6 @@ It has seven services in both modes, two graphs and five DomainMappings, with ev
 controller derives from them.
 """
 
-from __future__ import annotations
-
 import copy
 import json
 import uuid

@@ -1,7 +1,5 @@
 """Time CLI commands, including startup, on 1,000 InferenceServices of 1 KB each."""
 
-from __future__ import annotations
-
 import json
 import os
 import resource

@@ -3,8 +3,6 @@
 Each request has 4 KB, and its responses differ in 20 numbers, all of which are printed.
 """
 
-from __future__ import annotations
-
 import asyncio
 import json
 import os

@@ -5,8 +5,6 @@ stub that answers at once stands in for the controller's sidecar, and so for eve
 JSON object.
 """
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 import json

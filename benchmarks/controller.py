@@ -4,8 +4,6 @@ Prints one JSON object. CPU figures are for the controller process. Compare figu
 run.
 """
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 import json

@@ -5,8 +5,6 @@ services. In its turn, a version starts with a fifth of the routes missing, and 
 The figures are the medians of its turns. Further commits take turns too, and are only logged.
 """
 
-from __future__ import annotations
-
 import asyncio
 import statistics
 import sys

@@ -1,7 +1,5 @@
 """A webhook that allows everything unread, to measure what the API server's calls alone cost."""
 
-from __future__ import annotations
-
 import base64
 import json
 import ssl

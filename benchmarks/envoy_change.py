@@ -4,8 +4,6 @@ The time runs from the new Route value to the first response from the new backen
 serialization, xDS and Envoy's update. Also measures requests with a mixed-case Host. Prints JSON.
 """
 
-from __future__ import annotations
-
 import asyncio
 import json
 import random
@@ -46,7 +44,7 @@ async def start_backend(letter: bytes) -> asyncio.Server:
         while True:
             try:
                 await reader.readuntil(b"\r\n\r\n")
-            except (asyncio.IncompleteReadError, ConnectionResetError):
+            except asyncio.IncompleteReadError, ConnectionResetError:
                 break
             writer.write(b"HTTP/1.1 200 OK\r\nContent-Length: 1\r\n\r\n" + letter)
         writer.close()

@@ -3,8 +3,6 @@
 Prints JSON. Memory is Envoy's peak resident set, as a percentage of the chart's memory limit.
 """
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 import json

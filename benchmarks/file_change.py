@@ -1,7 +1,5 @@
 """Measure how quickly `up` serves a changed manifest file. Prints JSON."""
 
-from __future__ import annotations
-
 import asyncio
 import json
 import statistics

@@ -4,8 +4,6 @@
 input is the serialized objects that the controller would have written.
 """
 
-from __future__ import annotations
-
 import asyncio
 import gc
 import json

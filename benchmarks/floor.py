@@ -5,8 +5,6 @@ Given a ``FILE`` of JSON lines, it instead applies those objects as fast as poss
 process's total CPU seconds and the duration of the requests.
 """
 
-from __future__ import annotations
-
 import gc
 import json
 import sys

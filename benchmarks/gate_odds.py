@@ -6,8 +6,6 @@ Arguments: the rollouts for each figure, and the scrape interval of `SCENARIOS` 
 figures are the same on every machine.
 """
 
-from __future__ import annotations
-
 import bisect
 import math
 import random

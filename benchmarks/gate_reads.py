@@ -4,8 +4,6 @@ Each rollout has an error gate and a latency gate, and checks every 30 s. A chil
 for the pods, with Istio's labels and three response codes for each version. Prints one JSON object.
 """
 
-from __future__ import annotations
-
 import asyncio
 import multiprocessing
 import socket

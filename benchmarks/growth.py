@@ -1,7 +1,5 @@
 """Compare the CPU time of large inputs with that of small ones, without the time to start."""
 
-from __future__ import annotations
-
 import json
 import tempfile
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Restart a benchmark in a private network namespace."""
 
-from __future__ import annotations
-
 import os
 import sys
 from collections.abc import Iterable

@@ -4,8 +4,6 @@ N new InferenceServices in Knative mode and N new Knative Services are compared 
 release, and with as many InferenceServices in Standard mode. Times include the program's startup.
 """
 
-from __future__ import annotations
-
 import sys
 import tempfile
 from pathlib import Path

@@ -6,8 +6,6 @@ through the webhooks, or has no plan and so bypasses them. At the end, some serv
 rollout, whose canary is then aborted or fails.
 """
 
-from __future__ import annotations
-
 import asyncio
 import json
 import statistics

@@ -7,8 +7,6 @@ A goal is a limit that released code also misses on some machines. Missing it co
 only if the figure is also worse than the latest release's.
 """
 
-from __future__ import annotations
-
 import operator
 import statistics
 

@@ -4,8 +4,6 @@ Prints JSON. Needs Linux. The pods run no model: each has an LRU cache of prompt
 longer for the tokens that it misses.
 """
 
-from __future__ import annotations
-
 import asyncio
 import json
 import random

@@ -6,8 +6,6 @@ children as ready. The requests of each version are listed on stderr. The floor 
 objects without a controller.
 """
 
-from __future__ import annotations
-
 import asyncio
 import sys
 import time

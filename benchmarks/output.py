@@ -1,7 +1,5 @@
 """Print a benchmark's figures in the form that ``python -m benchmarks`` reads."""
 
-from __future__ import annotations
-
 import json
 import sys
 from collections.abc import Callable, Mapping

@@ -9,8 +9,6 @@ other model lost a request or an upload got neither a response from its model no
     stalled    through the gateway to a server that reads nothing
 """
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 import json

@@ -4,8 +4,6 @@
 fork of a warm process, with limits on its memory and CPU time. Expensive cases go to stderr.
 """
 
-from __future__ import annotations
-
 import gc
 import json
 import os

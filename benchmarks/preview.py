@@ -5,8 +5,6 @@ release. One edit on a cluster dump is compared with listing that dump's routes.
 program's startup.
 """
 
-from __future__ import annotations
-
 import json
 import shutil
 import sys

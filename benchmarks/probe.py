@@ -4,8 +4,6 @@ The API server and the gateway are local stand-ins. Every URL is sent over HTTP 
 canaries have their tags but no traffic, since the time to sample a split depends only on --rate.
 """
 
-from __future__ import annotations
-
 import asyncio
 import json
 import multiprocessing

@@ -5,8 +5,6 @@ is reconciled separately. Each provider runs in its own process to isolate memor
 seconds and peak resident memory.
 """
 
-from __future__ import annotations
-
 import gc
 import resource
 import sys

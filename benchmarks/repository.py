@@ -4,8 +4,6 @@ Each application has a base, two overlays with a patch, and a chart with its Hel
 to one application is checked against the last commit. The CPU time includes kustomize and Git.
 """
 
-from __future__ import annotations
-
 import os
 import resource
 import subprocess

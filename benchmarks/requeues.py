@@ -4,8 +4,6 @@ The real controller runs in the simulator. All services are in one namespace, ea
 tags, and a graph calls every two of them. The CPU time includes the simulator's own.
 """
 
-from __future__ import annotations
-
 import sys
 import time
 from collections.abc import Iterator

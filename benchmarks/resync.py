@@ -4,8 +4,6 @@
 have written itself. The runs alternate, and a ratio is the median of those of the rounds.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import statistics

@@ -5,8 +5,6 @@ another through the chart's gateway, which checks an API key and both limits. Re
 alternate on one connection.
 """
 
-from __future__ import annotations
-
 import asyncio
 import statistics
 import time

@@ -4,8 +4,6 @@
 is edited, or all move to another domain. Each preview runs in its own process.
 """
 
-from __future__ import annotations
-
 import contextlib
 import json
 import multiprocessing

@@ -1,7 +1,5 @@
 """Read the API server's audit log, which shows every request that a client made."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterable
 from dataclasses import dataclass

@@ -4,8 +4,6 @@ The service `front` has a transformer. The service `m` is private, and is called
 DomainMapping, and by a pod that uses its address with REST and gRPC. No pod has a sidecar.
 """
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 import json

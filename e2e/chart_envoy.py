@@ -1,7 +1,5 @@
 """Run the chart's Envoy locally, with its bootstrap and the real certificate Secret."""
 
-from __future__ import annotations
-
 import base64
 import json
 import shutil

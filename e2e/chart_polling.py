@@ -1,7 +1,5 @@
 """Wait for a release of the chart to reach a state."""
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 from collections.abc import Callable

@@ -1,7 +1,5 @@
 """Helm value sets for testing the chart, and helpers that render them."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

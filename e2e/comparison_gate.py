@@ -1,7 +1,5 @@
 """The comparison gate on an installed release, for any gateway at the load balancer's address."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable
 from typing import Any

@@ -1,7 +1,5 @@
 """Fixtures that give each test module its own cluster, and a summary of start times."""
 
-from __future__ import annotations
-
 import contextlib
 import itertools
 from collections.abc import Callable, Iterator, Mapping, Sequence

@@ -1,7 +1,5 @@
 """Run `ingressctl run` against a test cluster with only the chart's RBAC permissions."""
 
-from __future__ import annotations
-
 import contextlib
 import os
 import re
@@ -139,5 +137,5 @@ def _fetch(port: int, path: str) -> str | None:
     try:
         with urllib.request.urlopen(f"http://127.0.0.1:{port}{path}", timeout=5) as response:
             return str(response.read().decode())
-    except (urllib.error.URLError, OSError):
+    except urllib.error.URLError, OSError:
         return None

@@ -5,8 +5,6 @@ Service fronts the local one. Its endpoint is a WorkloadEntry, because EndpointS
 loopback addresses.
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 from e2e.bed import gateways, ports

@@ -1,7 +1,5 @@
 """Run the chart's gateway container on loopback, with a local xDS server instead of a cluster."""
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 

@@ -1,7 +1,5 @@
 """Restore a recorded KServe cluster into a real API server."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import yaml

@@ -1,7 +1,5 @@
 """Deploy a service for each fault that `probe` must find, and read its report."""
 
-from __future__ import annotations
-
 import json
 import subprocess
 import sys

@@ -1,7 +1,5 @@
 """Drive a public gateway that runs as a pod, and the objects whose routes it serves."""
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 import http.client

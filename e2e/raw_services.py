@@ -1,7 +1,5 @@
 """Deploy InferenceServices in Standard mode and read what the controller writes for them."""
 
-from __future__ import annotations
-
 import json
 import time
 from collections.abc import Callable

@@ -1,7 +1,5 @@
 """Built-in rollout gates on an installed release, for any gateway and source."""
 
-from __future__ import annotations
-
 import contextlib
 import json
 from collections.abc import Callable, Iterator

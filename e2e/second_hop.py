@@ -1,7 +1,5 @@
 """The manual's page on the second hop, for any gateway at the load balancer's address."""
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 import json

@@ -1,7 +1,5 @@
 """Restore a dump of Knative Serving's objects into a cluster that runs no controllers."""
 
-from __future__ import annotations
-
 import copy
 import json
 import urllib.request

@@ -1,7 +1,5 @@
 """A release that takes KServe's place beside Knative, and selects providers as KServe does."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """A stub model server that responds with its name and the request's path and Host."""
 
-from __future__ import annotations
-
 import contextlib
 import http.client
 import json

@@ -1,7 +1,5 @@
 """Run the commands of the installation guides against a test cluster, as a user would."""
 
-from __future__ import annotations
-
 import json
 import os
 import re

@@ -1,7 +1,5 @@
 """Type the commands of the tutorial and of the pages that continue it, and compare their output."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Mapping
 from pathlib import Path

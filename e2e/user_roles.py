@@ -1,7 +1,5 @@
 """The RBAC role of a user who inspects the services of one namespace."""
 
-from __future__ import annotations
-
 from typing import Any
 
 TEAM = "team"

@@ -1,7 +1,5 @@
 """Save and restore a namespace with the requests that Velero sends."""
 
-from __future__ import annotations
-
 import asyncio
 import copy
 import json

@@ -1,7 +1,5 @@
 """Compare `check` with a real API server, on randomly mutated routing objects."""
 
-from __future__ import annotations
-
 import http.client
 import json
 import os

@@ -4,8 +4,6 @@ Started with `API`, the API server follows an ExternalName Service to the host, 
 needed. It still verifies the certificate against the Service's name and the caBundle.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Build InferenceServices and their configuration in bulk, for tests and benchmarks."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import orjson

@@ -1,7 +1,5 @@
 """Hypothesis settings and command-line options shared by all tests."""
 
-from __future__ import annotations
-
 import gc
 import os
 import ssl

@@ -1,7 +1,5 @@
 """Manifests of services that join the model host."""
 
-from __future__ import annotations
-
 import json
 
 HOST = "models.example.com"

@@ -1,7 +1,5 @@
 """Run one phase of an InferenceService's reconcile, for the cases that specify only that phase."""
 
-from __future__ import annotations
-
 from datetime import datetime
 
 from ingressctl.api.kserve.config import configmaps

@@ -1,7 +1,5 @@
 """Run a real Prometheus server."""
 
-from __future__ import annotations
-
 import shutil
 from collections.abc import Iterator, Mapping
 from contextlib import contextmanager

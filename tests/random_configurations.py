@@ -7,8 +7,6 @@ Every value of an ordinary configuration can be expressed by each provider. Half
 draw values that some gateway cannot take, for which an owner may get a finding instead of routes.
 """
 
-from __future__ import annotations
-
 import json
 import random
 from datetime import UTC, datetime

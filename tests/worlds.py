@@ -4,8 +4,6 @@
 in both modes with their workloads, and requests that match a route, nearly match or miss.
 """
 
-from __future__ import annotations
-
 import json
 import random
 from dataclasses import dataclass, field

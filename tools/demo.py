@@ -7,8 +7,6 @@ a probe. Exits with 0 if every share is within five standard deviations, every t
 reaches its variant, the versions differ, the model is stopped and the probe passes.
 """
 
-from __future__ import annotations
-
 import contextlib
 import http.client
 import json

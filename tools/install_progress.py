@@ -3,8 +3,6 @@
 It runs in an empty environment, so it uses only the standard library.
 """
 
-from __future__ import annotations
-
 import re
 import subprocess
 import sys

@@ -4,8 +4,6 @@ Each result is stored with the commit that it was obtained on. A later run start
 that have not passed on the current files, so an interrupted check resumes where it stopped.
 """
 
-from __future__ import annotations
-
 import argparse
 import json
 import re
@@ -84,7 +82,7 @@ def format_table(parts: Sequence[str], results: Mapping[str, Result]) -> str:
         verdict += "" if is_current(result) else " on other files"
         rows.append((part, verdict, result.commit, f"{result.minutes:.0f}", result.tests))
     widths = [max(map(len, column)) for column in zip(*rows, strict=True)]
-    return "\n".join(f"| {' | '.join(map(str.ljust, row, widths))} |" for row in rows)
+    return "\n".join(f"| {' | '.join(map(str.ljust, row, widths, strict=True))} |" for row in rows)
 
 
 def main(arguments: Sequence[str]) -> int:

@@ -26,13 +26,12 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        python: ["3.11", "3.14"] # the oldest supported version, and that of the image
+        python: [3.14-bookworm] # the oldest supported version, and that of the image
         targets: [check check-readme check-workflows site, test, test-slow]
-        exclude:
-          - {python: "3.14", targets: check check-readme check-workflows site}
-          - {python: "3.11", targets: test-slow}
+        include:
+          - {python: 3.15-trixie, targets: test} # orjson's wheel needs Debian 13's glibc
     container:
-      image: python:${{ matrix.python }}-bookworm
+      image: python:${{ matrix.python }}
       options: --privileged --init
     steps:
       - uses: actions/checkout@v6
@@ -48,7 +47,7 @@ jobs:
     timeout-minutes: 60
     # The test clusters need root on Debian 12, and create their own namespaces.
     container:
-      image: python:3.11-bookworm
+      image: python:3.14-bookworm
       options: --privileged --init
     steps:
       - uses: actions/checkout@v6
@@ -109,7 +108,7 @@ jobs:
           - e2e-serving
           - e2e-upgrade
     container:
-      image: python:3.11-bookworm
+      image: python:3.14-bookworm
       options: --privileged --init
     steps:
       - uses: actions/checkout@v6
@@ -134,7 +133,7 @@ jobs:
       matrix:
         group: [e2e-kserve, e2e-kserve-callers, e2e-kserve-history, e2e-kserve-kourier, e2e-kserve-rollouts, e2e-kserve-upgrade]
     container:
-      image: python:3.11-bookworm
+      image: python:3.14-bookworm
       options: --privileged --init
     env:
       INGRESSCTL_KSERVE: /opt/kserve
@@ -181,7 +180,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-python@v6
         with:
-          python-version: "3.11"
+          python-version-file: .python-version
       - uses: azure/setup-helm@v5
       - run: make dist
       - name: Check that the wheel and the chart have the version of the tag

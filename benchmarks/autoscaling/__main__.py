@@ -4,8 +4,6 @@ Both run in turn on one API server, first without busy revisions. Each revision 
 are scraped every second, which is the most expensive case. Prints one JSON object.
 """
 
-from __future__ import annotations
-
 import argparse
 import asyncio
 import subprocess

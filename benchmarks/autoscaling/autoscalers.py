@@ -1,7 +1,5 @@
 """Run each autoscaler as a process, with a stand-in for its activator."""
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 import socket

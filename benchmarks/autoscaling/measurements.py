@@ -1,7 +1,5 @@
 """Measure a running autoscaler from outside: by its scrapes and its writes to Deployments."""
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 import json

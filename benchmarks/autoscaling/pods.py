@@ -4,8 +4,6 @@ It reads commands from standard input: an address, whose pod then reports a surg
 which prints the intervals between scrapes since the previous one.
 """
 
-from __future__ import annotations
-
 import asyncio
 import json
 import resource

@@ -1,7 +1,5 @@
 """Store the objects of revisions from the PodAutoscaler down, with pods that do not run."""
 
-from __future__ import annotations
-
 import ipaddress
 from typing import Any
 

@@ -4,8 +4,6 @@ Both providers are measured on one cluster, in a private network namespace. With
 provider is measured again at that size. Prints one JSON object.
 """
 
-from __future__ import annotations
-
 import argparse
 import asyncio
 import contextlib

@@ -1,7 +1,5 @@
 """Create and change KIngresses, and measure when the gateway serves each change."""
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 import random

@@ -1,7 +1,5 @@
 """Run the controller with each provider's gateway, and stop both afterwards."""
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 from collections.abc import AsyncIterator, Callable

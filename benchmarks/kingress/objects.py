@@ -1,7 +1,5 @@
 """The benchmark's KIngresses, shaped like those of a Knative Service with two revisions."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from typing import Any
 

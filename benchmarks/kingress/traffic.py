@@ -1,7 +1,5 @@
 """A backend that stands in for every revision, and a keep-alive client of a gateway."""
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 import re
@@ -39,7 +37,7 @@ class Client:
         try:
             async with asyncio.timeout(TIMEOUT_SECONDS):
                 headers = await self._send(host)
-        except (asyncio.IncompleteReadError, OSError):
+        except asyncio.IncompleteReadError, OSError:
             self.close()
             return ""
         revision = _REVISION.search(headers) if headers.startswith(b"HTTP/1.1 200") else None

@@ -5,8 +5,6 @@ separate processes. Router CPU per request is the figure least affected by other
 machine.
 """
 
-from __future__ import annotations
-
 import itertools
 import json
 import os

@@ -3,8 +3,6 @@
 ``python -m benchmarks.router.load PORT CONNECTIONS SECONDS BYTES`` prints JSON.
 """
 
-from __future__ import annotations
-
 import asyncio
 import json
 import sys

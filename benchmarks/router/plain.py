@@ -3,8 +3,6 @@
 Run with ``python -m benchmarks.router.plain SHAPE PORT STUB_PORT``.
 """
 
-from __future__ import annotations
-
 import asyncio
 import random
 import sys

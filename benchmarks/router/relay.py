@@ -3,8 +3,6 @@
 Run with ``python -m benchmarks.router.relay PORT STUB_PORT``. It serves one request at a time.
 """
 
-from __future__ import annotations
-
 import asyncio
 import sys
 from collections.abc import Callable

@@ -4,8 +4,6 @@ Prints JSON with the median ratio of the requests per second over alternating ro
 the relay is the most that any change to the router could reach on one connection.
 """
 
-from __future__ import annotations
-
 import json
 import statistics
 import subprocess

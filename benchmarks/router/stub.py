@@ -3,8 +3,6 @@
 ``python -m benchmarks.router.stub BYTES DELAY_MS`` prints its port.
 """
 
-from __future__ import annotations
-
 import asyncio
 import json
 import sys

@@ -5,8 +5,6 @@ measures the end of a cold start, the request path, and the control plane's memo
 Services. Prints one JSON object.
 """
 
-from __future__ import annotations
-
 import argparse
 import asyncio
 import tempfile

@@ -4,8 +4,6 @@ An activator only reads the cluster, so ingressctl's can run beside Knative's. S
 change in the machine's speed affect both alike. A bare Envoy stands for the gateway.
 """
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 import statistics

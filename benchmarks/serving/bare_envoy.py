@@ -1,7 +1,5 @@
 """An Envoy that only forwards requests. No activator that is built on Envoy can cost less."""
 
-from __future__ import annotations
-
 import contextlib
 import json
 import socket

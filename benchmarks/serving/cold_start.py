@@ -5,8 +5,6 @@ node already, and the model's load time is subtracted. Prints one JSON object wi
 the whole start and of its phases.
 """
 
-from __future__ import annotations
-
 import argparse
 import asyncio
 import itertools

@@ -1,7 +1,5 @@
 """The measurements of one implementation, on a cluster of its own."""
 
-from __future__ import annotations
-
 import asyncio
 import random
 import statistics

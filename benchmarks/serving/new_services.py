@@ -4,8 +4,6 @@ The latest release and the working tree each get a new cluster, on which they re
 Knative. The InferenceServices start at zero, so no model takes CPU time from the controller.
 """
 
-from __future__ import annotations
-
 import asyncio
 import sys
 import tempfile

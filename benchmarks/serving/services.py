@@ -1,7 +1,5 @@
 """Create the benchmark's Knative Services, and wait for them."""
 
-from __future__ import annotations
-
 import asyncio
 import sys
 from collections.abc import Iterable, Mapping

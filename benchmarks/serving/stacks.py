@@ -4,8 +4,6 @@ Both use the built-in gateway, which is not counted. Knative's networking layer 
 KIngress controller.
 """
 
-from __future__ import annotations
-
 import contextlib
 import json
 import subprocess

@@ -1,7 +1,5 @@
 """Install this project's chart, so that the controller and gateway run as its own Deployments."""
 
-from __future__ import annotations
-
 import json
 import urllib.request
 from collections.abc import Mapping

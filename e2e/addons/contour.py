@@ -1,7 +1,5 @@
 """Install Contour with its own RBAC rules, in one pod with its Envoy."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from e2e.addons import manifests

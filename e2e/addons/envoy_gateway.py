@@ -3,8 +3,6 @@
 Running this module under `e2e.pods.private` opens a shell beside such a cluster.
 """
 
-from __future__ import annotations
-
 import contextlib
 import json
 import os

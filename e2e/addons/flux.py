@@ -4,8 +4,6 @@ It has that program, and the CRDs of both it and source-controller. A local web 
 source-controller, whose only job here is to publish each commit as an archive.
 """
 
-from __future__ import annotations
-
 import hashlib
 import io
 import json

@@ -4,8 +4,6 @@ KServe's controller does not run here. A test stores what ingressctl predicts th
 which `tests/cases/test_llm_services.py` compares with recordings of the real one.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Mapping
 

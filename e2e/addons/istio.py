@@ -4,8 +4,6 @@ Unlike the Envoy of `e2e.bed.gateways`, this one is a real pod with cluster DNS.
 istiod, which sends TLS certificates only to a verified identity.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator, Mapping
 from pathlib import Path

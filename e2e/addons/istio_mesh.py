@@ -4,8 +4,6 @@ The proxies are upstream Envoy under the real pilot-agent, so the features that 
 build of Envoy are off: metadata exchange, its ALPN filter and telemetry.
 """
 
-from __future__ import annotations
-
 import json
 import subprocess
 from collections.abc import Mapping

@@ -1,7 +1,5 @@
 """Install Knative Serving from the manifests in its Go modules, without a networking layer."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 
 from e2e.addons import manifests

@@ -4,8 +4,6 @@ It has that project's program `controller` and its folder `config`. The gateway 
 other tests.
 """
 
-from __future__ import annotations
-
 from e2e.addons import knative, kserve, manifests
 from e2e.addons.manifests import Object
 from e2e.bed import versions

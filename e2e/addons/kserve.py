@@ -5,8 +5,6 @@ subfolder `net-istio` has that project's program `controller` and its folder `co
 `kourier` and `flux` describe two further subfolders.
 """
 
-from __future__ import annotations
-
 import base64
 import json
 import os

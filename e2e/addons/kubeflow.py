@@ -1,7 +1,5 @@
 """Install a mesh with Kubeflow's gateways, dashboard, login policy and deny-all policy."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Mapping
 

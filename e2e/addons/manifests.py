@@ -1,7 +1,5 @@
 """Apply manifests, wait for their Deployments and publish load balancer addresses."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterable, Mapping
 from typing import Any

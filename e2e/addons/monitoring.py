@@ -4,8 +4,6 @@ The Prometheus Operator's CRDs validate those objects. The operator itself does 
 module gives each target the labels that it would.
 """
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 import json

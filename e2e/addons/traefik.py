@@ -1,7 +1,5 @@
 """Install Traefik as a Gateway API implementation, and as a stand-in for ingress-nginx."""
 
-from __future__ import annotations
-
 from e2e.addons import manifests
 from e2e.bed import conda
 from e2e.bed.bed import Bed

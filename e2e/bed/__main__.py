@@ -1,7 +1,5 @@
 """Entry points: `build` the programs of the shells, `build-all` programs, and open a `shell`."""
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Iterable
 

@@ -1,7 +1,5 @@
 """Run kube-apiserver with RBAC, and without features that need nodes or a cloud."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """The test cluster: starts the components a test needs and provides kubectl access."""
 
-from __future__ import annotations
-
 import contextlib
 import functools
 import json

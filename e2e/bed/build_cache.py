@@ -1,7 +1,5 @@
 """The cache of programs and images, which all test runs on a machine share."""
 
-from __future__ import annotations
-
 import contextlib
 import fcntl
 import os

@@ -1,7 +1,5 @@
 """PKI of the test cluster: CA, server and admin certificates, service account keys."""
 
-from __future__ import annotations
-
 import datetime
 import ipaddress
 from dataclasses import dataclass

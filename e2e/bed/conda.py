@@ -1,7 +1,5 @@
 """Install and cache the test cluster's programs that come from conda-forge."""
 
-from __future__ import annotations
-
 import shutil
 import subprocess
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """Run kube-controller-manager with the controllers for Deployments and Services."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from e2e.bed import go_build, http_checks, programs

@@ -4,8 +4,6 @@ Vendor CRDs come from their Go modules, and KServe's from this project's crds/ d
 remaining kinds get schemaless CRDs, which can store and watch objects but not validate them.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Iterator
 from dataclasses import dataclass
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Run a disposable single-member etcd for the API server."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from e2e.bed import go_build, http_checks, programs

@@ -5,8 +5,6 @@ saves its data right after creating them, and later ones start from a copy. The 
 of the CRDs and of the programs that wrote the data.
 """
 
-from __future__ import annotations
-
 import contextlib
 import hashlib
 import json

@@ -5,8 +5,6 @@ Pod with the proxy's name and address, a Node, and a Service whose targetPorts a
 Nothing runs in that Pod; Envoy is an ordinary process.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass

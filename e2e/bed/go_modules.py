@@ -1,7 +1,5 @@
 """Locate Go modules in the module cache, from which vendor manifests are read."""
 
-from __future__ import annotations
-
 import functools
 import json
 import subprocess

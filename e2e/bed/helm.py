@@ -1,7 +1,5 @@
 """Lint and render this project's Helm chart, without installing it."""
 
-from __future__ import annotations
-
 import json
 import os
 import subprocess

@@ -1,7 +1,5 @@
 """HTTP requests that check whether the test cluster's components are ready."""
 
-from __future__ import annotations
-
 import http.client
 import socket
 import ssl

@@ -4,8 +4,6 @@ Features are disabled if they need Istio's own Envoy build (metadata filters) or
 nodes (injection, certificates, gateway deployments).
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Write kubeconfig files for the test cluster."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 from typing import Any

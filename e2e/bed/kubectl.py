@@ -1,7 +1,5 @@
 """Run kubectl, retrying the transient errors of a newly started cluster."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 import time

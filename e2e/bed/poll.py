@@ -1,23 +1,18 @@
 """Poll for a condition, with a timeout whose message says what was awaited."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable
-from typing import TypeVar
 
 INTERVAL = 0.05
 KUBECTL_INTERVAL = 0.5
 """For long waits whose condition runs kubectl, which would otherwise occupy a core."""
-
-Value = TypeVar("Value")
 
 
 class WaitTimeoutError(Exception):
     """A condition did not become true in time."""
 
 
-def until(
+def until[Value](
     description: str,
     condition: Callable[[], Value],
     *,

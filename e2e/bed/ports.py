@@ -4,8 +4,6 @@ Ports are chosen below the kernel's ephemeral range, where an outgoing connectio
 before its component starts.
 """
 
-from __future__ import annotations
-
 import itertools
 import random
 import socket

@@ -1,7 +1,5 @@
 """Build and download what a test cluster needs, before its network is isolated."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from e2e.bed import conda, go_build, go_modules, programs, timing

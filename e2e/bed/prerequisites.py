@@ -1,7 +1,5 @@
 """Missing prerequisites, which skip a test locally and fail it in CI."""
 
-from __future__ import annotations
-
 import os
 
 

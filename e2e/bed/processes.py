@@ -4,8 +4,6 @@ The launcher kills each process when the test run exits. Each leads its own proc
 children are stopped with it.
 """
 
-from __future__ import annotations
-
 import contextlib
 import os
 import shutil

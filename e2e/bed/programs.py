@@ -1,7 +1,5 @@
 """The Go programs of the test cluster, with their modules, packages and linker flags."""
 
-from __future__ import annotations
-
 import os
 from dataclasses import dataclass
 

@@ -1,7 +1,5 @@
 """Extract released commits, to run them beside the working tree."""
 
-from __future__ import annotations
-
 import compileall
 import subprocess
 import tempfile

@@ -1,7 +1,5 @@
 """``make e2e-shell``: an interactive shell with a running test cluster."""
 
-from __future__ import annotations
-
 import os
 import signal
 import subprocess

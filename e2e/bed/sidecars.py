@@ -4,8 +4,6 @@ A real sidecar receives its connections from iptables. Here a loopback listener 
 outbound port.
 """
 
-from __future__ import annotations
-
 import contextlib
 import json
 from collections.abc import Iterator, Sequence

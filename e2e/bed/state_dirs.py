@@ -1,7 +1,5 @@
 """Temporary state directories of test clusters, and cleanup after killed runs."""
 
-from __future__ import annotations
-
 import os
 import shutil
 import tempfile

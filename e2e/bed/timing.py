@@ -1,7 +1,5 @@
 """Record how long each component takes to build and start."""
 
-from __future__ import annotations
-
 import contextlib
 import time
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """Record the versions of the components that a test ran on, for the summary of the run."""
 
-from __future__ import annotations
-
 import hashlib
 from pathlib import Path
 

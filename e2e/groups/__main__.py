@@ -1,7 +1,5 @@
 """Entry points: `list` the groups, `build` what one needs, or build that and `run` it."""
 
-from __future__ import annotations
-
 import argparse
 import os
 import sys

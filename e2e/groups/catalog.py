@@ -4,8 +4,6 @@ A test belongs to the first group that matches it. Each folder's own group comes
 take some of its modules, so a new module needs no entry. Split a group before it takes 30 minutes.
 """
 
-from __future__ import annotations
-
 import fnmatch
 from collections.abc import Callable
 from dataclasses import dataclass

@@ -3,8 +3,6 @@
 Every function raises UnavailableError if something is missing and cannot be built.
 """
 
-from __future__ import annotations
-
 from e2e.addons import flux, kourier, kserve
 from e2e.bed import go_modules, preparation, programs, releases
 from e2e.llama import files as llama_files

@@ -4,8 +4,6 @@ The cluster has canaries behind a transformer and a graph, a public graph in fro
 model, and a rollout in the pause of its first step. Requests flow throughout.
 """
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 import json

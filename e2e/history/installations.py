@@ -1,7 +1,5 @@
 """Install each gateway and a release as the manual does, with what protected services need."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import dataclass
 from pathlib import Path

@@ -3,8 +3,6 @@
 No ingressctl runs in it until a test installs a release. As a program, it opens a shell.
 """
 
-from __future__ import annotations
-
 import json
 import sys
 

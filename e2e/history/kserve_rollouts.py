@@ -1,7 +1,5 @@
 """A team's commits under one rollout plan on the real KServe, with requests throughout."""
 
-from __future__ import annotations
-
 import json
 import shlex
 from collections import Counter

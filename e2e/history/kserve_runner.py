@@ -1,7 +1,5 @@
 """Take a service through the same edits with KServe alone, and with ingressctl beside it."""
 
-from __future__ import annotations
-
 import json
 import re
 import shlex

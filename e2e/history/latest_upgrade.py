@@ -4,8 +4,6 @@ Rollouts wait in the pause of a step meanwhile. No request may fail, and no pred
 may restart.
 """
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 import json

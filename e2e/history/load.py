@@ -4,8 +4,6 @@ While a change is under way, a response may fit the state before it or any state
 service is Ready, it must fit the latest state. No version may get far more than its share.
 """
 
-from __future__ import annotations
-
 import asyncio
 import bisect
 import itertools

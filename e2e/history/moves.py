@@ -1,7 +1,5 @@
 """Move a release to another gateway or domain as the guides do, with clients at both."""
 
-from __future__ import annotations
-
 import contextlib
 import json
 import re

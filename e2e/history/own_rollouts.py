@@ -1,7 +1,5 @@
 """A team's commits under one rollout plan, where ingressctl runs the models without KServe."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from e2e.history.kserve_rollouts import Team

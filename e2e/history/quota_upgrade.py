@@ -3,8 +3,6 @@
 No request may fail. The upgrade must keep every pod and position, and the rollback no cap.
 """
 
-from __future__ import annotations
-
 import json
 import time
 from collections.abc import Callable, Sequence

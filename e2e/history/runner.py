@@ -1,7 +1,5 @@
 """Take one service through a sequence of steps, as a user would, and check each outcome."""
 
-from __future__ import annotations
-
 import contextlib
 import json
 import re

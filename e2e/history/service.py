@@ -1,7 +1,5 @@
 """The manifests and URLs of the service under test."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from typing import Any, NamedTuple
 

@@ -1,7 +1,5 @@
 """What a user wants of a service, the steps that change it, and seeded sequences of those steps."""
 
-from __future__ import annotations
-
 import itertools
 import random
 from collections.abc import Iterable, Iterator, Sequence

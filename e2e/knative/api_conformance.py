@@ -1,7 +1,5 @@
 """Knative Serving's API conformance suite, built unmodified from knative.dev/serving."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 
 from e2e.addons import knative

@@ -1,7 +1,5 @@
 """Read objects, wait for them and send traffic, for tests of Knative's API."""
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 import json
@@ -73,7 +71,7 @@ def get(bed: Bed, *arguments: str) -> Any:
     return json.loads(bed.kubectl("get", *arguments, "-n", NAMESPACE, "-o=json"))
 
 
-def wait_until(description: str, condition: Callable[[], poll.Value]) -> poll.Value:
+def wait_until[Value](description: str, condition: Callable[[], Value]) -> Value:
     """Return the first truthy result of a condition that runs kubectl."""
     return poll.until(description, condition, seconds=SECONDS, interval=poll.KUBECTL_INTERVAL)
 

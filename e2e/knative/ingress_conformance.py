@@ -1,7 +1,5 @@
 """Knative's ingress conformance suite, built unmodified from knative.dev/networking."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 
 from e2e.bed import programs

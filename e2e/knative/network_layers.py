@@ -3,8 +3,6 @@
 Apart from those of Envoy Gateway, the gateways have the names that Knative's own adapters assume.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from typing import Any

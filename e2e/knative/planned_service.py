@@ -1,7 +1,5 @@
 """An InferenceService with a rollout plan on the real Knative, for which the test plays KServe."""
 
-from __future__ import annotations
-
 import contextlib
 import functools
 import itertools

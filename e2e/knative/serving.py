@@ -1,7 +1,5 @@
 """Install the chart in place of Knative Serving, with the real queue-proxy."""
 
-from __future__ import annotations
-
 import functools
 from collections.abc import Mapping
 from typing import Any

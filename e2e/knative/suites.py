@@ -1,7 +1,5 @@
 """Run one of Knative's Go test suites against the test cluster and parse its results."""
 
-from __future__ import annotations
-
 import os
 import re
 import subprocess

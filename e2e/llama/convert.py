@@ -3,8 +3,6 @@
 It runs in an environment of its own. llama.cpp's converter would need PyTorch.
 """
 
-from __future__ import annotations
-
 import json
 import sys
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Install llama.cpp and convert the model on first use. Both stay in the e2e cache."""
 
-from __future__ import annotations
-
 import subprocess
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Assertions on rollouts under load, with and without controller crashes."""
 
-from __future__ import annotations
-
 import itertools
 import os
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """An API server proxy that kills the controller at selected writes."""
 
-from __future__ import annotations
-
 import json
 import os
 import signal

@@ -1,15 +1,11 @@
 """A background event loop that keeps traffic flowing while the test blocks."""
 
-from __future__ import annotations
-
 import asyncio
 import concurrent.futures
 import threading
 from collections.abc import Coroutine
 from types import TracebackType
-from typing import Any, TypeVar
-
-Value = TypeVar("Value")
+from typing import Any
 
 SECONDS = 60
 
@@ -34,11 +30,11 @@ class BackgroundLoop:
         self._thread.join(SECONDS)
         self._loop.close()
 
-    def begin(self, work: Coroutine[Any, Any, Value]) -> concurrent.futures.Future[Value]:
+    def begin[Value](self, work: Coroutine[Any, Any, Value]) -> concurrent.futures.Future[Value]:
         """Schedule a coroutine without waiting for it."""
         return asyncio.run_coroutine_threadsafe(work, self._loop)
 
-    def run(self, work: Coroutine[Any, Any, Value], *, seconds: float = SECONDS) -> Value:
+    def run[Value](self, work: Coroutine[Any, Any, Value], *, seconds: float = SECONDS) -> Value:
         """Run a coroutine and return its result. Raises TimeoutError after `seconds`."""
         return self.begin(work).result(seconds)
 

@@ -5,8 +5,6 @@ request or broken stream. The client follows status.url: it uses the old host un
 new URL is stored, and the new host from then on.
 """
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass, field

@@ -1,7 +1,5 @@
 """Run rollouts one at a time on a cluster, each with its own service and controllers."""
 
-from __future__ import annotations
-
 import itertools
 from collections.abc import Iterator
 from contextlib import contextmanager

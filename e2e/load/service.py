@@ -1,7 +1,5 @@
 """Manifests and host names of the service under test."""
 
-from __future__ import annotations
-
 import json
 from typing import Any
 

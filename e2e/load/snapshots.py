@@ -4,8 +4,6 @@ Timestamps, versions and UIDs are ignored, and so is the output of other control
 pods, EndpointSlices and the statuses of workloads and routes.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Iterator, Mapping

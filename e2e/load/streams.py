@@ -3,8 +3,6 @@
 Each carries a heartbeat. A stream that ends or goes silent before `close` counts as cut.
 """
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import AsyncIterator, Callable
 

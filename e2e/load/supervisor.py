@@ -1,7 +1,5 @@
 """Keep one controller running behind a `CrashProxy`, restarting it after each kill."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from pathlib import Path
 

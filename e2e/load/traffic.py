@@ -4,8 +4,6 @@ Requests are sent at a fixed rate over keep-alive connections, without waiting f
 responses. They are POSTs, which clients never retry automatically.
 """
 
-from __future__ import annotations
-
 import asyncio
 import json
 import time

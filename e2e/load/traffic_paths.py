@@ -1,7 +1,5 @@
 """The paths by which test traffic reaches pods: a proxy and its control plane."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from typing import Any

@@ -1,7 +1,5 @@
 """``make mesh-shell``: a shell beside a cluster that runs pods in a STRICT Istio mesh."""
 
-from __future__ import annotations
-
 import sys
 
 from e2e.addons import istio_mesh

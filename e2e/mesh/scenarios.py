@@ -1,7 +1,5 @@
 """Install a release and deploy models in a mesh, as the manual describes."""
 
-from __future__ import annotations
-
 import base64
 import json
 import re

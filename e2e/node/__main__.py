@@ -1,7 +1,5 @@
 """Entry points: `build` the node's images, and open a `shell` beside it."""
 
-from __future__ import annotations
-
 import argparse
 import sys
 

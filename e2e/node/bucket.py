@@ -1,7 +1,5 @@
 """A Cloud Storage bucket on the node's network, with the model that the guides use."""
 
-from __future__ import annotations
-
 import contextlib
 import functools
 import json

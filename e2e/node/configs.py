@@ -1,7 +1,5 @@
 """The node's addresses, and the configuration files of its components."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 from typing import Any

@@ -1,7 +1,5 @@
 """Roll out a model that its own traffic kills, and measure what each crash costs."""
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 import json

@@ -1,7 +1,5 @@
 """Start the components of the node, and inspect its pods."""
 
-from __future__ import annotations
-
 import contextlib
 import json
 import os

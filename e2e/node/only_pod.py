@@ -1,7 +1,5 @@
 """Replace the only pod that a quota allows, with a right, a wrong and a crashing model."""
 
-from __future__ import annotations
-
 import json
 import time
 from typing import Any

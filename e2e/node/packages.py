@@ -3,8 +3,6 @@
 The packages are unpacked into the cache instead of installed, so that no system service starts.
 """
 
-from __future__ import annotations
-
 import shutil
 import subprocess
 import tempfile

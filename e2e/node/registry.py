@@ -4,8 +4,6 @@ One server answers for every public registry host, so manifests keep their real 
 second one serves the same images as `PRIVATE_HOST`, and only containerd has its password.
 """
 
-from __future__ import annotations
-
 import json
 import socket
 from pathlib import Path

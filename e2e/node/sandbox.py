@@ -4,8 +4,6 @@ Root inside is an unprivileged user of the machine. That matters because the kub
 such as `vm.overcommit_memory` when it starts, which the machine's root would be allowed to do.
 """
 
-from __future__ import annotations
-
 import contextlib
 import ctypes
 import os

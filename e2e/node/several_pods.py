@@ -1,7 +1,5 @@
 """Roll out a model of several slow pods, with one pod to spare in its quota or on the node."""
 
-from __future__ import annotations
-
 import json
 from typing import Any, Literal
 

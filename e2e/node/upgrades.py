@@ -1,7 +1,5 @@
 """Install a released commit on the real node, and check that an upgrade disrupts nothing."""
 
-from __future__ import annotations
-
 import contextlib
 from collections.abc import Iterator, Mapping
 

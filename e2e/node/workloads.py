@@ -1,7 +1,5 @@
 """Manifests, requests and checks that the tests on the real node share."""
 
-from __future__ import annotations
-
 import json
 import urllib.error
 import urllib.request

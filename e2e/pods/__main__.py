@@ -4,8 +4,6 @@ This is a separate process so that test load does not delay its probes. It print
 can run. It exits on SIGTERM or when stdin closes, so it does not outlive its parent.
 """
 
-from __future__ import annotations
-
 import argparse
 import asyncio
 import contextlib

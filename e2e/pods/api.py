@@ -4,8 +4,6 @@ A watch yields the whole list after every change. Consumers compare it with thei
 or duplicate events are harmless.
 """
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 import json

@@ -1,7 +1,5 @@
 """Manifest builders for pod tests: Pods, Services and an `echo` Deployment."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import yaml

@@ -5,8 +5,6 @@ user is root inside. There is no outside connectivity, so download everything fi
 does not allow isolation, the command runs without it, with a warning.
 """
 
-from __future__ import annotations
-
 import os
 import subprocess
 import sys

@@ -1,7 +1,5 @@
 """Control the pod runtime from tests, as a component of the test cluster."""
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 import json

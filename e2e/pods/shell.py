@@ -1,7 +1,5 @@
 """A shell beside a cluster that runs pods, for trying the manual by hand or from a script."""
 
-from __future__ import annotations
-
 import os
 import shlex
 from collections.abc import Callable, Mapping, Sequence

@@ -4,8 +4,6 @@ The comparison is the same as in tests/cases. In addition, a resync must write n
 that server-side defaults are not mistaken for drift.
 """
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, replace

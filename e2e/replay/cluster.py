@@ -4,8 +4,6 @@ The server assigns UIDs, creation times, addresses and defaults. Owner reference
 the real UIDs, and expected objects get the server's defaults before they are compared.
 """
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 import copy

@@ -4,8 +4,6 @@ Each case has its own settings, and starting an interpreter for each would domin
 This still runs all of `manager.run`, but cancels it instead of sending a signal.
 """
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 import gc

@@ -5,8 +5,6 @@ log, and CPU and memory from the kernel. Each case also gets what KServe and Kna
 serving runtimes and ready workloads.
 """
 
-from __future__ import annotations
-
 import asyncio
 import os
 import signal

@@ -1,7 +1,5 @@
 """Run `ingressctl preview` as a process with read-only permissions."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 import sys

@@ -4,8 +4,6 @@ No pods run. Deployments are marked available and HTTPRoutes accepted as soon as
 they were when KServe was measured for comparison.
 """
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 import time

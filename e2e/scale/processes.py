@@ -1,7 +1,5 @@
 """Read the CPU and memory usage of a process from /proc."""
 
-from __future__ import annotations
-
 import os
 import time
 from pathlib import Path

@@ -1,7 +1,5 @@
 """The test side of a session with the kserve SDK, which runs in a subprocess."""
 
-from __future__ import annotations
-
 import json
 import subprocess
 from collections.abc import Sequence

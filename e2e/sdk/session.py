@@ -4,8 +4,6 @@ Each input line is ``{"do": METHOD, ...}`` and each response is ``{"result": ...
 TEXT}``. kserve's own output is redirected to stderr.
 """
 
-from __future__ import annotations
-
 import asyncio
 import json
 import os

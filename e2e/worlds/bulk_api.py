@@ -1,7 +1,5 @@
 """Create objects concurrently, and list all objects of a kind."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Iterable
 from typing import Any

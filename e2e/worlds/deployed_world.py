@@ -1,7 +1,5 @@
 """A random world deployed to the cluster, with its routes and test requests."""
 
-from __future__ import annotations
-
 import random
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, field

@@ -1,7 +1,5 @@
 """Give each random world its own namespaces and domains."""
 
-from __future__ import annotations
-
 import json
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Generate sets of overlapping HTTPRoutes and requests. Each set has its own domain."""
 
-from __future__ import annotations
-
 import random
 from collections.abc import Iterator
 from typing import Any

@@ -4,8 +4,6 @@ All of 127.0.0.0/8 is local, so thousands of Services need only one listener per
 address comes from the socket, so a route cannot fake it.
 """
 
-from __future__ import annotations
-
 import asyncio
 import functools
 from collections import Counter

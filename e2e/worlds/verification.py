@@ -1,7 +1,5 @@
 """Send requests through Envoy and compare the responses with `explain`'s predictions."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Mapping
 from dataclasses import dataclass

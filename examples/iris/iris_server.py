@@ -23,7 +23,7 @@ class Handler(BaseHTTPRequestHandler):
         try:
             rows = json.loads(body)["instances"]
             species = [sum(row[2] > length for length in PETAL_LENGTHS) for row in rows]
-        except (ValueError, LookupError, TypeError):
+        except ValueError, LookupError, TypeError:
             self._respond({"error": "instances must be a list of rows with four numbers"}, 400)
         else:
             self._respond({"predictions": species})

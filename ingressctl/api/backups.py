@@ -4,8 +4,6 @@ Workloads inherit their owner's labels. If these reached a pod template, a resto
 every pod, and create a new revision of every Knative Service.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from ingressctl.api.formats.mappings import get_mapping

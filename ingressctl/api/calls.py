@@ -5,8 +5,6 @@ may be malformed. `core.calls.backends` says whose address a call's target is, a
 `core.calls.callers` finds the calls to an address.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterable, Iterator
 from typing import Literal
@@ -199,7 +197,7 @@ def _parse_graph(text: str) -> Raw:
 def _parse_json(text: str) -> object:
     try:
         return json.loads(text)
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         return None
 
 

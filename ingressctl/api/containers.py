@@ -1,7 +1,5 @@
 """Read a container's flags and variables as its program receives them."""
 
-from __future__ import annotations
-
 import re
 import shlex
 from collections.abc import Iterable, Iterator, Sequence

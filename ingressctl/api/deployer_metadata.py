@@ -4,8 +4,6 @@ Workloads inherit their owner's metadata. If these keys reached a pod template, 
 or moving it to another Kustomization would restart its pods, or create a new Knative revision.
 """
 
-from __future__ import annotations
-
 from ingressctl.api import backups
 from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.refs import Raw

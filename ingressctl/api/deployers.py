@@ -1,7 +1,5 @@
 """Recognize the programs that apply whole repositories or charts."""
 
-from __future__ import annotations
-
 FLUX = "kustomize-controller"
 HELM_PREFIXES = ("helm", "terraform-provider-helm")
 """Helm's field managers are named after the program that embeds it, such as helm-controller."""

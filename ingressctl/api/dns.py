@@ -1,7 +1,5 @@
 """DNS name validation and length limits (RFC 1035, RFC 1123)."""
 
-from __future__ import annotations
-
 import hashlib
 import ipaddress
 import re

@@ -3,8 +3,6 @@
 docs/reference/platforms.md names the version that each entry describes.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from enum import Enum
 from typing import Literal

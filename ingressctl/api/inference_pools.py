@@ -1,7 +1,5 @@
 """Read an InferencePool of either API group. The object must have passed its shape check."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from ingressctl.api.formats.mappings import get_mapping

@@ -5,8 +5,6 @@ later step may take time in proportion to the object. The check itself stops at 
 so it never visits more values than the limit. docs/reference/limits.md lists the limits for users.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator, Mapping, Sized
 from typing import Any, NamedTuple

@@ -1,7 +1,5 @@
 """The model host's API: the annotations that join it, and the requests that it accepts."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 

@@ -4,8 +4,6 @@ The two predicates are not opposites. The status of a stored object that lacks t
 observed nor outdated, so choose the predicate whose False is the right result for it.
 """
 
-from __future__ import annotations
-
 from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.refs import Raw
 

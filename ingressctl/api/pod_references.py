@@ -1,7 +1,5 @@
 """Find the ConfigMaps and Secrets that the pods of a spec read."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from typing import NamedTuple
 

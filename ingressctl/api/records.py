@@ -1,11 +1,10 @@
 """The base class for immutable records, and `replace`, which copies any immutable object.
 
-Before Python 3.13, defining a frozen dataclass compiles six methods, which for all of our records
-would take a quarter of a command's run time. A msgspec Struct gets the same methods from C.
+Defining a frozen dataclass compiles six methods, which every command would do for all of our
+records as it starts. A msgspec Struct gets the same methods from C.
 """
 
-from __future__ import annotations
-
+import annotationlib
 import dataclasses
 from functools import cache
 from typing import TYPE_CHECKING, Any, dataclass_transform
@@ -43,7 +42,8 @@ class Record(msgspec.Struct, frozen=True):
 
 @cache
 def _describe_fields(record: type[Record]) -> dict[str, Any]:
-    types = {name: record.__annotations__.get(name, Any) for name in record.__struct_fields__}
+    declared = annotationlib.get_annotations(record, format=annotationlib.Format.FORWARDREF)
+    types = {name: declared.get(name, Any) for name in record.__struct_fields__}
     body = {"__annotations__": types, "__doc__": record.__doc__}
     copy: Any = dataclasses.dataclass(init=False, repr=False, eq=False)(type("Copy", (), body))
     fields = dataclasses.fields(copy)

@@ -4,8 +4,6 @@ Objects stay raw mappings from input to diff, which preserves unknown fields and
 reference has no API version, because one object can be served under several.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from functools import lru_cache
 from typing import Any, NamedTuple
@@ -65,7 +63,7 @@ def ref_of(obj: Raw) -> Ref:
     try:  # hot path: nearly all objects have all four parts
         meta = obj["metadata"]
         parts = (group_of(obj["apiVersion"]), obj["kind"], meta["namespace"], meta["name"])
-    except (KeyError, TypeError, AttributeError):
+    except KeyError, TypeError, AttributeError:
         parts = _get_ref_parts(obj)
     return _new_ref(Ref, _get_ref_parts(obj) if None in parts else parts)
 

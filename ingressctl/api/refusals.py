@@ -1,7 +1,5 @@
 """Types shared by the validation rules. Importing them loads no rule, unlike `admission`."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass
 from itertools import islice

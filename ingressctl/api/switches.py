@@ -1,7 +1,5 @@
 """Typed constants for the compatibility switches, which `core.compat.differences` describes."""
 
-from __future__ import annotations
-
 from enum import StrEnum, unique
 
 

@@ -1,7 +1,5 @@
 """Locate the files that a wheel has inside the package, and a checkout beside it."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 _PACKAGE = Path(__file__).resolve().parents[1]

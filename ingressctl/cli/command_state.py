@@ -1,7 +1,5 @@
 """The predicted state as `get`, `describe`, `explain`, `graph`, `canary` and `wait` query it."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from ingressctl.api.records import replace

@@ -1,7 +1,5 @@
 """Select the providers and sources that ``run`` watches and reconciles."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 
 from ingressctl.api.kserve import inferenceservices

@@ -1,7 +1,5 @@
 """Report a command's errors and findings, and choose its exit code."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Iterator
 from contextlib import contextmanager
 

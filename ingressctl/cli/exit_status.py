@@ -1,7 +1,5 @@
 """The exit codes, and the error that aborts a command."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from ingressctl.api.records import Record

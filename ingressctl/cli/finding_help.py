@@ -1,7 +1,5 @@
 """``ingressctl explain CODE``: print the documentation of a finding, or a page that it cites."""
 
-from __future__ import annotations
-
 import re
 import sys
 from collections.abc import Iterator

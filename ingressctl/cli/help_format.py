@@ -4,8 +4,6 @@ The help has a command's own flags, and the shared ones that it selects. `option
 flags. What follows "Details:" in a command's docstring appears only in the CLI reference.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Sequence
 from typing import Any, NamedTuple

@@ -1,7 +1,5 @@
 """The ``run`` flag that makes ingressctl the network layer of Knative."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from typing import Annotated
 

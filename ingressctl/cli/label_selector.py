@@ -1,7 +1,5 @@
 """The kubectl-style -l flag that `get` and `run` share."""
 
-from __future__ import annotations
-
 from typing import Annotated
 
 import typer

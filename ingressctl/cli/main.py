@@ -1,7 +1,5 @@
 """The entry point and command tree. Commands are imported lazily to keep --help fast."""
 
-from __future__ import annotations
-
 import atexit
 import functools
 import gc

@@ -3,8 +3,6 @@
 Names are read from the cluster. On an error or timeout, nothing is offered.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Annotated, Any
 

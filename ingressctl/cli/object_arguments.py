@@ -1,7 +1,5 @@
 """Accept kubectl's ``KIND NAME`` wherever a command takes ``KIND/NAME``, and ``ACTION NAME``."""
 
-from __future__ import annotations
-
 from collections.abc import Container, Iterator, Sequence
 from itertools import islice
 from typing import Any, get_args

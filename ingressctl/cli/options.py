@@ -5,8 +5,6 @@ expands it for typer. Every flag has an environment variable: ``--config-namespa
 INGRESSCTL_CONFIG_NAMESPACE. A group with a `TITLE` gets its own section in the help.
 """
 
-from __future__ import annotations
-
 import dataclasses
 import inspect
 from collections.abc import Callable, Iterator
@@ -19,7 +17,6 @@ from typing import (
     ClassVar,
     Literal,
     TypeGuard,
-    TypeVar,
     get_args,
     get_type_hints,
 )
@@ -34,7 +31,6 @@ if TYPE_CHECKING:
 
 Threshold = Literal["info", "warning", "harm", "error"]
 PREFIX = "INGRESSCTL_"
-G = TypeVar("G")
 _GIVEN = "given"
 
 _FAIL_ON = typer.Option(
@@ -528,6 +524,6 @@ def to_envvar(flag: str) -> str:
     return PREFIX + flag.split("/", maxsplit=1)[0].lstrip("-").upper().replace("-", "_")
 
 
-def _collect_group(group: type[G], values: dict[str, Any], given: frozenset[str]) -> G:
+def _collect_group[G](group: type[G], values: dict[str, Any], given: frozenset[str]) -> G:
     names = [item.name for item in dataclasses.fields(group)]  # type: ignore[arg-type]
     return group(**{name: given if name == _GIVEN else values.pop(name) for name in names})

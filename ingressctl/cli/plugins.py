@@ -1,7 +1,5 @@
 """Load all providers: installed plug-ins, bundled templates and --templates."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from pathlib import Path
 

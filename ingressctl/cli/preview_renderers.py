@@ -1,7 +1,5 @@
 """Print a preview. Each output format has one renderer, which `RENDERERS` lists."""
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from functools import partial

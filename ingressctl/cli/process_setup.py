@@ -1,7 +1,5 @@
 """Correct the streams, variables and limits that the process inherits, before any command runs."""
 
-from __future__ import annotations
-
 import contextlib
 import os
 import signal

@@ -1,7 +1,5 @@
 """Generate the Markdown CLI reference from the command tree."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Any, get_args
 

@@ -1,7 +1,5 @@
 """The ``run`` flags for the controller's scope and process."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 from typing import Annotated, ClassVar
 

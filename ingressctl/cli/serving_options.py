@@ -1,7 +1,5 @@
 """The ``run`` flags that make ingressctl replace Knative Serving."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from typing import Annotated, ClassVar
 

@@ -1,7 +1,5 @@
 """Suggest corrections for misspelled command, flag and provider names."""
 
-from __future__ import annotations
-
 import difflib
 from collections.abc import Collection, Iterable, Mapping
 

@@ -1,7 +1,5 @@
 """Resolve KIND and KIND/NAME arguments to objects in a snapshot."""
 
-from __future__ import annotations
-
 import difflib
 from collections.abc import Iterable
 

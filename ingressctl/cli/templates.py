@@ -1,7 +1,5 @@
 """Find and read template provider directories, both bundled and from --templates."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from pathlib import Path
 

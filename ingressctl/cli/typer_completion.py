@@ -4,8 +4,6 @@ These names may move in a later typer release. They are imported lazily so that 
 would fail, with a clear error.
 """
 
-from __future__ import annotations
-
 import importlib
 from typing import Any
 

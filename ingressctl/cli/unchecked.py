@@ -1,7 +1,5 @@
 """Report the changes between the baseline and the input that nothing evaluates."""
 
-from __future__ import annotations
-
 import os.path
 from collections.abc import Iterable, Iterator, Sequence
 from functools import partial

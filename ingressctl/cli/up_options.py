@@ -1,7 +1,5 @@
 """The flags of ``ingressctl up`` that select its ports and backends."""
 
-from __future__ import annotations
-
 import ipaddress
 from collections.abc import Iterable
 from dataclasses import dataclass, field

@@ -1,7 +1,5 @@
 """The ``run`` flags for the admission webhooks."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Annotated, ClassVar

@@ -1,9 +1,7 @@
 """The interface of the work that the controller does between reconciles."""
 
-from __future__ import annotations
-
 import asyncio
-from typing import Generic, Protocol, TypeVar
+from typing import Protocol
 
 from ingressctl.api.refs import Raw, Ref
 from ingressctl.reconcile.pipeline import ReconcileResult
@@ -49,10 +47,7 @@ class _Job(Protocol):
     def task(self) -> asyncio.Task[object] | None: ...
 
 
-J = TypeVar("J", bound=_Job)
-
-
-class PerOwnerTask(BackgroundTask, Generic[J]):
+class PerOwnerTask[J: _Job](BackgroundTask):
     """A background task that runs at most one asyncio task for each owner."""
 
     def __init__(self) -> None:

@@ -1,7 +1,5 @@
 """Share the controller's workers and connections fairly among namespaces."""
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 from collections import OrderedDict

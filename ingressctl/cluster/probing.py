@@ -1,13 +1,11 @@
 """Send the requests of `ingressctl probe` at a bounded rate, and look up hosts in DNS."""
 
-from __future__ import annotations
-
 import asyncio
 import socket
 import ssl
 import sys
 from collections.abc import Awaitable, Callable, Collection, Coroutine, Mapping, Sequence
-from typing import Any, TypeVar
+from typing import Any
 
 from yarl import URL
 
@@ -37,7 +35,6 @@ RETRY_SECONDS = 2.0
 MIN_RETRY_SAMPLES = 10
 """A URL that failed must then answer this often in a row, since one of its pods may be broken."""
 
-_T = TypeVar("_T")
 
 _CONTROL_LABEL = "ingressctl-probe-no-such-host"
 _USER_AGENT = {"User-Agent": f"ingressctl-probe/{__version__}"}
@@ -70,7 +67,7 @@ class _TrackingLoop(Loop):
         return transport, protocol
 
 
-def run(requests: Coroutine[Any, Any, _T]) -> _T:
+def run[T](requests: Coroutine[Any, Any, T]) -> T:
     """Run a coroutine as `asyncio.run` does, but leave no socket open.
 
     aiohttp forgets a TLS connection once it starts to close it, although the socket stays open
@@ -277,7 +274,7 @@ async def resolve(hosts: Collection[str], seconds: float) -> dict[str, frozenset
                 found = await loop.getaddrinfo(
                     host, None, type=socket.SOCK_STREAM, flags=socket.AI_CANONNAME
                 )
-        except (OSError, UnicodeError):
+        except OSError, UnicodeError:
             return frozenset()
         aliases = {name for _, _, _, name, _ in found} - {"", host}
         return frozenset({*aliases, *(str(address[0]) for *_, address in found)})

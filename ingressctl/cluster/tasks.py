@@ -1,16 +1,13 @@
 """Run or cancel several asyncio tasks, so that none outlives its caller."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Awaitable, Callable, Collection, Iterable
-from typing import Any, TypeVar
-
-T = TypeVar("T")
-R = TypeVar("R")
+from typing import Any
 
 
-async def map_all(function: Callable[[T], Awaitable[R]], items: Iterable[T], limit: int) -> list[R]:
+async def map_all[T, R](
+    function: Callable[[T], Awaitable[R]], items: Iterable[T], limit: int
+) -> list[R]:
     """Call `function` for `limit` items at a time.
 
     After an error no further call starts. It is raised once the running ones have ended.

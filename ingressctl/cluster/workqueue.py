@@ -10,8 +10,6 @@ bulk work is throttled after a user edit because more edits are likely to follow
 Namespaces take turns, so a backlog in one does not delay the others.
 """
 
-from __future__ import annotations
-
 import asyncio
 import math
 import time

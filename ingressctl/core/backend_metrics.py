@@ -4,8 +4,6 @@ A provider declares a `Meter` in its optional `meter` attribute. Where a gateway
 after the position of a rule, the meter reads the stored routes, so the series follow any layout.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Sequence
 from typing import Protocol
 

@@ -1,7 +1,5 @@
 """Annotations that pause writes or hand route weights over to another controller."""
 
-from __future__ import annotations
-
 from ingressctl.api.annotations import keys
 from ingressctl.api.refs import Raw, annotations_of
 

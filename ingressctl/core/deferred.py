@@ -9,8 +9,6 @@ Pair each deferred module with an import that mypy and import-linter check. A te
         reconcile = DeferredModule("ingressctl.sources.knative.route.reconcile")
 """
 
-from __future__ import annotations
-
 import pkgutil
 from collections.abc import Callable
 from functools import cache

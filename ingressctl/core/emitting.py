@@ -1,7 +1,5 @@
 """Helpers for providers: object metadata and findings for unsupported features."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from ingressctl.api.formats.mappings import omit_empty

@@ -3,31 +3,27 @@
 All other arguments only fill a message, and can be reworded freely.
 """
 
-from __future__ import annotations
-
-from typing import Generic, Literal, TypeVar, cast
+from typing import Literal, cast
 
 from ingressctl.core.results.outcome import Finding
 from ingressctl.finding_codes import codes
-
-_T = TypeVar("_T")
 
 LossEffect = Literal["split", "rule", "timeout"]
 """What an unsupported feature takes with it: a backend's share, a whole rule, or a timeout."""
 
 
-class Fact(Generic[_T]):
+class Fact[T]:
     """One argument of the findings with certain codes."""
 
     def __init__(self, name: str, *finding_codes: str) -> None:
         self.name = name
         self.codes = finding_codes
 
-    def read(self, finding: Finding) -> _T | None:
+    def read(self, finding: Finding) -> T | None:
         """Return the value, or None if the finding has another code or lacks the argument."""
         if finding.code not in self.codes:
             return None
-        return cast("_T | None", dict(finding.args).get(self.name))
+        return cast("T | None", dict(finding.args).get(self.name))
 
 
 ASSUMED_GATEWAY = Fact[str]("gateway", codes.GATEWAY_NOT_IN_INPUT)

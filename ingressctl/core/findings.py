@@ -1,7 +1,5 @@
 """Look up finding codes, which `finding_codes` defines, and format their messages."""
 
-from __future__ import annotations
-
 import shlex
 from string import Formatter
 

@@ -1,7 +1,5 @@
 """API resources, and the well-known kinds that sources, providers and checks share."""
 
-from __future__ import annotations
-
 from ingressctl.api.kinds import *  # noqa: F403 - defined there because `api` needs them too
 from ingressctl.api.records import Record
 from ingressctl.api.refs import Kind

@@ -5,8 +5,6 @@ backend. Each removal produces one finding per route and feature. It is only an 
 works without the feature. If the user did not ask for it either, the pipeline drops the finding.
 """
 
-from __future__ import annotations
-
 from typing import Literal, get_args
 
 from ingressctl.api.records import replace

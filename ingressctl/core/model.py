@@ -8,10 +8,8 @@ provider with different precedence (Gateway API) must preserve the winner or rep
 need a default. The members of a union are tagged with their class name for that purpose.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
-from typing import Literal, TypeVar
+from typing import Literal
 
 from msgspec.structs import force_setattr
 
@@ -20,8 +18,6 @@ from ingressctl.api.records import replace
 from ingressctl.api.refs import Owner, Ref
 from ingressctl.api.traffic import Rewrite
 from ingressctl.core.values import Value
-
-F = TypeVar("F")
 
 HostKind = Literal["exact", "wildcard", "short"]
 Visibility = Literal["public", "local"]
@@ -324,7 +320,7 @@ class Rule(Value, frozen=True):
         """Whether a cookie selects the rule's backend."""
         return self.pinned and not (self.tag or self.refusal)
 
-    def filter(self, kind: type[F]) -> F | None:
+    def filter[F](self, kind: type[F]) -> F | None:
         """Return the filter of the given type, or None."""
         for item in self.filters:
             if isinstance(item, kind):

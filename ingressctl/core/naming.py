@@ -1,7 +1,5 @@
 """Render and validate domain and path templates, and build cluster-local names."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Mapping
 from functools import lru_cache

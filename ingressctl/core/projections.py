@@ -6,20 +6,16 @@ changed object, and requeues them only if the results differ. The reconcile sees
 result, so it cannot depend on more.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
-from typing import Any, Generic, TypeVar
+from typing import Any
 
 from ingressctl.api.refs import Raw
 
-T = TypeVar("T")
-
-Projection = Callable[[Raw], T | None]
+type Projection[T] = Callable[[Raw], T | None]
 """A pure function of one object. None means that the object is irrelevant, as if it were absent."""
 
 
-class Bound(Generic[T]):
+class Bound[T]:
     """A projection whose function has further arguments, after the object.
 
     Unlike closures, equal ones compare equal, so a change evaluates them once for all services.

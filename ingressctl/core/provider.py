@@ -5,12 +5,8 @@ A provider is an object with pure methods, registered in the entry-point group
 objects.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import TYPE_CHECKING, Any, Literal, Protocol, get_args, runtime_checkable
-
-from typing_extensions import TypeVar
 
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Kind, Owner, Raw, Ref
@@ -247,10 +243,7 @@ class TableBuilder(Protocol):
         ...
 
 
-_Reader_contra = TypeVar("_Reader_contra", contravariant=True, default=Any)
-
-
-class Provider(Protocol[_Reader_contra]):
+class Provider[Reads = Any](Protocol):
     """A translator between the route model and one type of gateway configuration.
 
     `reads` is a `snapshot.Reader`. Its type is a parameter because a Reader also carries the
@@ -276,7 +269,7 @@ class Provider(Protocol[_Reader_contra]):
         kinds: tuple[Kind, ...]
         capabilities: frozenset[Capability]
 
-    def emit(self, routes: tuple[Route, ...], *, reads: _Reader_contra) -> ProviderOutput:
+    def emit(self, routes: tuple[Route, ...], *, reads: Reads) -> ProviderOutput:
         """Translate one owner's routes and report unsupported features."""
         ...
 
@@ -284,10 +277,10 @@ class Provider(Protocol[_Reader_contra]):
         """Combine the outputs of all owners, merging any shared resources."""
         ...
 
-    def read(self, objects: Iterable[Raw], *, reads: _Reader_contra) -> Table:
+    def read(self, objects: Iterable[Raw], *, reads: Reads) -> Table:
         """Build a route table from objects, whichever controller created them."""
         ...
 
-    def readiness(self, route: Route, *, reads: _Reader_contra) -> Readiness:
+    def readiness(self, route: Route, *, reads: Reads) -> Readiness:
         """Return whether the gateway reports the route's object as ready."""
         ...

@@ -5,8 +5,6 @@ answers often has the status 200, so only its duration reveals it. A request tha
 not counted at all.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from typing import NamedTuple

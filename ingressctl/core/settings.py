@@ -1,7 +1,5 @@
 """Settings that come from the command line, not from the cluster."""
 
-from __future__ import annotations
-
 from functools import cached_property
 from typing import Literal
 

@@ -4,13 +4,11 @@ Reconcilers access objects only through `Reader`, which records every lookup, in
 controller uses those records to decide what to re-queue.
 """
 
-from __future__ import annotations
-
 import bisect
 from collections.abc import Callable, Container, Iterable, Iterator, Mapping, Sequence
 from datetime import datetime
 from functools import lru_cache
-from typing import TYPE_CHECKING, Any, NamedTuple, TypeVar
+from typing import TYPE_CHECKING, Any, NamedTuple
 
 from ingressctl.api.calls import DECLARING_KINDS, Call, CallIndex
 from ingressctl.api.formats.go.budget import Budget
@@ -61,8 +59,6 @@ class Claimant(NamedTuple):
 
 KindScope = tuple[str, str, str | None]
 """(group, kind, namespace). A namespace of None means all namespaces."""
-
-T = TypeVar("T")
 
 
 class Snapshot:
@@ -337,13 +333,13 @@ class Reader:
         self.lookups[Lookup("manifest", ref, obj is not None)] = None
         return None if obj is None else without_status(obj)
 
-    def project(self, ref: Ref, projection: Projection[T]) -> T | None:
+    def project[T](self, ref: Ref, projection: Projection[T]) -> T | None:
         """Return the projection of an object, or None. Other changes to it cause no reconcile."""
         obj = self._front.get(ref) or self.snapshot.get(ref)
         self.lookups[Lookup("get", ref, obj is not None, projection)] = None
         return None if obj is None else projection(obj)
 
-    def project_all(
+    def project_all[T](
         self,
         kind: Kind,
         namespace: str | None,
@@ -407,7 +403,7 @@ class Reader:
                 self.has_any(kind, target.namespace)
         return tuple(call for call in found if self.exists(call.ref))
 
-    def derived(self, key: Any, make: Callable[[Reader], T]) -> T:
+    def derived[T](self, key: Any, make: Callable[[Reader], T]) -> T:
         """Return the result of `make`, cached per snapshot under the unique `key`.
 
         Every caller inherits the lookups that `make` performed.
@@ -424,14 +420,14 @@ class Reader:
         self.lookups.update(lookups)
         return value
 
-    def traced(self, read: Callable[[Reader], T]) -> tuple[T, Reader]:
+    def traced[T](self, read: Callable[[Reader], T]) -> tuple[T, Reader]:
         """Return the result of `read`, and a reader that has only the lookups that it performed."""
         inner = self._fork()
         value = read(inner)
         self.lookups.update(inner.lookups)
         return value, inner
 
-    def derived_from(self, obj: Raw, key: Any, make: Callable[[Reader], T]) -> T:
+    def derived_from[T](self, obj: Raw, key: Any, make: Callable[[Reader], T]) -> T:
         """Compute a value of one object, and cache it as `derived` does.
 
         A controller's cache does not keep it.
@@ -441,7 +437,7 @@ class Reader:
             return make(self)
         return self.derived((key, ref), make)
 
-    def memoized(self, obj: Raw, key: Any, make: Callable[[], T]) -> T:
+    def memoized[T](self, obj: Raw, key: Any, make: Callable[[], T]) -> T:
         """Return the result of `make`, computed once for this version of an object.
 
         The readers that share this one's lookups share the result, so `make` must not depend on

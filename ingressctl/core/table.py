@@ -7,8 +7,6 @@ reason for `explain`. Virtual hosts are indexed by gateway and host, and the rul
 by path and header, so lookup time does not grow with their number.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Container, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass

@@ -4,8 +4,6 @@ msgspec Structs are constructed, compared and hashed in C. Reconciling 10,000 se
 500,000 values, where frozen dataclass constructors would dominate the run time.
 """
 
-from __future__ import annotations
-
 import msgspec
 
 from ingressctl.api.records import replace

@@ -18,8 +18,6 @@ time, which the client measures, so the clock of the controller's own node does 
 | A handover gives up on missing pods | The condition TrafficSettled | `HANDOVER_SECONDS` |
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from datetime import datetime
 

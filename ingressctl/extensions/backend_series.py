@@ -1,7 +1,5 @@
 """Find the Prometheus series in which a gateway counts the requests to one backend."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from ingressctl.api.formats import request_metrics

@@ -1,7 +1,5 @@
 """Check whether a gateway, or the second hop behind it, can enforce an access policy."""
 
-from __future__ import annotations
-
 from ingressctl.api.kserve.config import configmaps
 from ingressctl.api.refs import Raw, Ref
 from ingressctl.core.model import Access

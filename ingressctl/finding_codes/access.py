@@ -1,7 +1,5 @@
 """Findings IC80xx: authentication and rate limits."""
 
-from __future__ import annotations
-
 from ingressctl.finding_codes.definition import define
 
 _ADD_HOP = "; set the chart value gateway.secondHop.enabled, or use {resources} instead"

@@ -1,7 +1,5 @@
 """Findings IC50xx to IC56xx and IC58xx: gateways, classes, ownership and certificates."""
 
-from __future__ import annotations
-
 from ingressctl.finding_codes.definition import define
 
 KNATIVE_SERVING_IS_RUNNING = define(

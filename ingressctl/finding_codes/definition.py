@@ -1,7 +1,5 @@
 """Define a finding code."""
 
-from __future__ import annotations
-
 from typing import Literal
 
 from ingressctl.api.records import Record

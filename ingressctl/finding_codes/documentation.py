@@ -1,7 +1,5 @@
 """Extract the documentation of finding codes from the source of the modules that define them."""
 
-from __future__ import annotations
-
 import ast
 import re
 from itertools import pairwise

@@ -1,7 +1,5 @@
 """Findings IC6xxx: InferenceGraphs."""
 
-from __future__ import annotations
-
 from ingressctl.finding_codes.definition import define
 
 GRAPH_SETTING_HAS_NO_EFFECT = define(

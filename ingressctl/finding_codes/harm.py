@@ -4,8 +4,6 @@ Requests decide for the codes in `symptoms.TRACED`. Any other warning counts as 
 added here.
 """
 
-from __future__ import annotations
-
 from ingressctl.finding_codes import codes
 
 _WITHOUT_EFFECT = (

@@ -1,7 +1,5 @@
 """Findings IC2xxx: names, hosts and visibility."""
 
-from __future__ import annotations
-
 from ingressctl.finding_codes.definition import define
 
 LOCAL_TAG_EXPOSED = define(

@@ -1,7 +1,5 @@
 """Findings IC12xx to IC19xx: deployment modes, admission, workloads and repositories."""
 
-from __future__ import annotations
-
 from ingressctl.finding_codes.definition import define
 
 UNKNOWN_DEPLOYMENT_MODE = define(

@@ -1,7 +1,5 @@
 """Findings IC57xx: the installation of ingressctl on a cluster."""
 
-from __future__ import annotations
-
 from ingressctl.finding_codes.definition import define
 
 CRD_NOT_INSTALLED = define(

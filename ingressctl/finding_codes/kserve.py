@@ -1,7 +1,5 @@
 """Findings IC74xx: what KServe's own controller does, where it runs the workloads."""
 
-from __future__ import annotations
-
 from ingressctl.finding_codes.definition import define
 
 RENAME_CAUSES_OUTAGE = define(

@@ -1,7 +1,5 @@
 """Findings IC745x: what the cluster's release of KServe lacks."""
 
-from __future__ import annotations
-
 from ingressctl.finding_codes.definition import define
 
 RELEASE_LACKS_FEATURE = define(

@@ -1,7 +1,5 @@
 """Findings IC82xx: LLMInferenceServices and InferencePools."""
 
-from __future__ import annotations
-
 from ingressctl.finding_codes.definition import define
 
 LLM_SERVICE_NOT_ROUTED = define(

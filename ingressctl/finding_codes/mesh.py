@@ -1,7 +1,5 @@
 """Findings IC59xx: an Istio mesh between the gateway and the pods."""
 
-from __future__ import annotations
-
 from ingressctl.finding_codes.definition import define
 
 TLS_MODE_REFUSED = define(

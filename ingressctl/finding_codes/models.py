@@ -1,7 +1,5 @@
 """Findings IC81xx: the model host."""
 
-from __future__ import annotations
-
 from ingressctl.finding_codes.definition import define
 
 MODEL_NAME_CONFLICT = define(

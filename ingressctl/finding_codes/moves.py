@@ -1,7 +1,5 @@
 """IC49xx: two providers that serve at the same time."""
 
-from __future__ import annotations
-
 from ingressctl.finding_codes.definition import define
 
 ADDITIONAL_PROVIDER_FAILED = define(

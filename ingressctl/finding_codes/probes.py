@@ -1,7 +1,5 @@
 """Findings IC90xx: what the gateways answer to real requests."""
 
-from __future__ import annotations
-
 from ingressctl.finding_codes.definition import define
 
 URL_DOES_NOT_ANSWER = define(

@@ -1,7 +1,5 @@
 """Findings IC4xxx: the limits of providers."""
 
-from __future__ import annotations
-
 from ingressctl.finding_codes.definition import define
 
 UNSUPPORTED_FEATURE = define(

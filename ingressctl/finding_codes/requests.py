@@ -1,7 +1,5 @@
 """Findings IC36xx: requests that fail or reach too far, found by tracing them."""
 
-from __future__ import annotations
-
 from ingressctl.finding_codes.definition import define
 
 REQUEST_FAILS = define(

@@ -1,7 +1,5 @@
 """Findings IC70xx to IC73xx: rollouts and risky changes."""
 
-from __future__ import annotations
-
 from ingressctl.finding_codes.definition import define
 
 RECONCILIATION_PAUSED = define(

@@ -1,7 +1,5 @@
 """Findings IC33xx to IC35xx: routes, their backends, and what a change does to them."""
 
-from __future__ import annotations
-
 from ingressctl.finding_codes.definition import define
 
 GATEWAY_REQUIRES_LOGIN = define(

@@ -1,7 +1,5 @@
 """Findings IC11xx: settings, labels and fields that are invalid, misspelled or ignored."""
 
-from __future__ import annotations
-
 from ingressctl.finding_codes.definition import define
 
 INVALID_CONFIG = define(

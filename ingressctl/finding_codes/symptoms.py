@@ -1,7 +1,5 @@
 """The findings that can produce each kind of failure. No other is quoted as its cause."""
 
-from __future__ import annotations
-
 from ingressctl.finding_codes import codes
 
 _GATEWAY_IS_MISSING = {

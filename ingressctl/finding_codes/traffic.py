@@ -1,7 +1,5 @@
 """Findings IC30xx to IC32xx: runtimes, canaries and tags."""
 
-from __future__ import annotations
-
 from ingressctl.finding_codes.definition import define
 
 NO_USABLE_RUNTIME = define(

@@ -1,7 +1,5 @@
 """Generate Markdown tables for the documentation from tables in the code."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from typing import get_args
 

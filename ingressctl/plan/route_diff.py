@@ -5,8 +5,6 @@ Here, hosts that change alike share their lines, rules are named by what a clien
 backends by their short names, so that a change reads the same on every provider.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Literal, NamedTuple

@@ -3,8 +3,6 @@
 They are sent to Envoy, which would reject a cluster that names a file its image lacks.
 """
 
-from __future__ import annotations
-
 import ssl
 from functools import cache
 

@@ -4,8 +4,6 @@ A restore from backup creates every object with a new UID, and without its statu
 references. What remains are the labels that name the owner, and usually the field managers.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Mapping
 from typing import NamedTuple
 

@@ -4,8 +4,6 @@ ReferenceGrants and the model host's route have no owner in their namespace. Aft
 services that now use another provider clean them up.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator
 from datetime import datetime
 

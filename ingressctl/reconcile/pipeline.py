@@ -4,8 +4,6 @@ The controller and the simulation both call `reconcile_one`. It runs the four `s
 provider that serves the object, which is usually one.
 """
 
-from __future__ import annotations
-
 import copy
 from collections.abc import Mapping
 from datetime import datetime

@@ -5,8 +5,6 @@ and the restrictions. A pass sees only its provider's kinds of route objects, an
 close another's. The primary pass alone decides the workloads, the URL and Ready.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from ingressctl.api.records import replace

@@ -1,7 +1,5 @@
 """The installed providers, and the kinds that they write."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from functools import lru_cache
 

@@ -8,8 +8,6 @@
 Each stage takes the result of the one before it. None of them writes anything.
 """
 
-from __future__ import annotations
-
 from datetime import datetime
 
 from ingressctl.api.records import replace

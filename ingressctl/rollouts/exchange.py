@@ -12,8 +12,6 @@ If the taker never gets the freed room, the exchange stops with the need still s
 `maxSurge: 0` is the same exchange for one pod less, so that the need's last pod is the spare one.
 """
 
-from __future__ import annotations
-
 from datetime import datetime, timedelta
 
 from ingressctl.api.formats.timestamps import format_timestamp

@@ -1,7 +1,5 @@
 """Build the queries of a rollout's gates, and judge their results."""
 
-from __future__ import annotations
-
 import math
 from collections import defaultdict
 from collections.abc import Iterable, Mapping, Sequence

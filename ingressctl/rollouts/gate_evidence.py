@@ -5,8 +5,6 @@ The check fails if chance and the stable version's own results do not explain th
 requests. That uses them up, so the next failed check needs others.
 """
 
-from __future__ import annotations
-
 import math
 from datetime import datetime, timedelta
 from typing import NamedTuple

@@ -4,8 +4,6 @@ A pod counts from its second reading, by how far its counters have risen. So a p
 restarted or could not be read adds no old request, and one that is gone takes none away.
 """
 
-from __future__ import annotations
-
 from collections import deque
 from collections.abc import Collection, Iterable, Mapping
 from datetime import datetime, timedelta

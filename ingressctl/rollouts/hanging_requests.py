@@ -12,8 +12,6 @@ Only the first share and the last one wait for that, so that a plan of many step
 step waits while Envoy reports that no request is open.
 """
 
-from __future__ import annotations
-
 import math
 from collections.abc import Iterator
 from datetime import datetime, timedelta

@@ -8,8 +8,6 @@
 A pod is asked for only once the other version's has gone, or has had `STOP_TIME` to go.
 """
 
-from __future__ import annotations
-
 from datetime import datetime
 
 from ingressctl.api.kserve.rollout_sizes import STOPPED, Handover, Scale, Size

@@ -8,8 +8,6 @@ In a rest both autoscalers are free, so the need takes the higher figure, in bot
 Lack of room never lowers it, except with `maxSurge: 0` (`exchange.limit_need`).
 """
 
-from __future__ import annotations
-
 from datetime import datetime
 
 from ingressctl.api.kserve.rollout_sizes import Size

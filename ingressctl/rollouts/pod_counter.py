@@ -9,8 +9,6 @@ So `unanswered - active` is the number of abandoned requests minus the open stre
 value is what is certain to have been abandoned. Istio counts these as responses with the code 0.
 """
 
-from __future__ import annotations
-
 from datetime import datetime
 
 from ingressctl.api.formats.proxy_stats import Stats

@@ -1,7 +1,5 @@
 """What an adapter observes about the pods of a rollout's two versions, and what it gets back."""
 
-from __future__ import annotations
-
 from datetime import datetime, timedelta
 
 from ingressctl.api.kserve.rollout_plans import Surge

@@ -1,7 +1,5 @@
 """Compute what a built-in gate needs from a version's request counts, whatever their source."""
 
-from __future__ import annotations
-
 import math
 from collections.abc import Iterable, Mapping
 from datetime import timedelta

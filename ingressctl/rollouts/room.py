@@ -4,8 +4,6 @@ A version without traffic has no pod, not even a Pending one, that the other cou
 `maxSurge: 0` is the only exception, and it lasts only while the new pod makes progress.
 """
 
-from __future__ import annotations
-
 from datetime import datetime, timedelta
 from typing import NamedTuple
 

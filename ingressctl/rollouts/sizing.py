@@ -17,8 +17,6 @@ an abort would overload stays above the owner's minimum. A higher `minReplicas` 
 load. So one window after it is lowered, a short rest begins, and the need is measured again.
 """
 
-from __future__ import annotations
-
 from datetime import datetime
 from operator import floordiv
 

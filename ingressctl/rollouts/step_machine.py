@@ -18,8 +18,6 @@ A canary is *watched* whenever it has traffic outside of a pause and is not acce
 and after a last step below 100. Crashes and failed checks still count then.
 """
 
-from __future__ import annotations
-
 from datetime import datetime, timedelta
 from typing import NamedTuple
 

@@ -26,8 +26,6 @@ ends a rejection only if the runtime was what had changed last. With `maxSurge: 
 keeps an accepted model has that single step too, because only a rollout frees a pod for it.
 """
 
-from __future__ import annotations
-
 from ingressctl.api.kserve import model_records, rollouts
 from ingressctl.api.kserve.model_records import ModelRecord
 from ingressctl.api.kserve.rollout_plans import Plan, Step

@@ -3,8 +3,6 @@
 The layers above derive their kinds, reconcilers, RBAC rules, columns and checks from this module.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from ingressctl.api.refs import Kind, Raw, kind_of

@@ -1,7 +1,5 @@
 """The resources that the server supports, by group and plural."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import Any, NamedTuple
 

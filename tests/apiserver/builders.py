@@ -1,7 +1,5 @@
 """Build the objects that controller tests store in the API server."""
 
-from __future__ import annotations
-
 import json
 from typing import Any
 

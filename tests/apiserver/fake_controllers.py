@@ -1,7 +1,5 @@
 """Simulate the Deployment controller, a gateway controller and the garbage collector."""
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 from collections.abc import AsyncIterator

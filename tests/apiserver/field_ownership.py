@@ -5,8 +5,6 @@ Anything nested deeper is atomic. That matches routes, but is coarser than a rea
 Deployments.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Run the controller in a test's event loop, without fixed ports or signals."""
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 import time

@@ -1,7 +1,5 @@
 """Parse API paths: /apis/GROUP/VERSION[/namespaces/NS]/PLURAL[/NAME[/status]]."""
 
-from __future__ import annotations
-
 import json
 from typing import Any
 

@@ -4,8 +4,6 @@ Tests can forbid verbs, install and remove CRDs, compact the history, disconnect
 and inject responses through `faults`. `counts` and `log` record the requests.
 """
 
-from __future__ import annotations
-
 import asyncio
 import json
 from collections import Counter

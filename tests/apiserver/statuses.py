@@ -1,7 +1,5 @@
 """Error responses in the metav1.Status format."""
 
-from __future__ import annotations
-
 from typing import Any
 
 REASONS = {

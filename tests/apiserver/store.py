@@ -1,7 +1,5 @@
 """Object storage with resource versions and an event history for watches."""
 
-from __future__ import annotations
-
 import asyncio
 import bisect
 import itertools

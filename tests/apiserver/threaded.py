@@ -1,7 +1,5 @@
 """Run the API server in a thread with scripted responses, for tests of synchronous commands."""
 
-from __future__ import annotations
-
 import asyncio
 import json
 import threading

@@ -1,7 +1,5 @@
 """Watch streams with bookmarks, which tests can disconnect or stall."""
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 import json
@@ -75,7 +73,6 @@ class Watches:
                 if clock() >= due:
                     due = clock() + self._bookmarks
                     await self._send_bookmark(response, last_version)
-                # Python 3.11's wait_for loses a cancellation that comes with a change.
                 with contextlib.suppress(TimeoutError):
                     async with asyncio.timeout_at(due):
                         await changed.wait()

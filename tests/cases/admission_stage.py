@@ -4,8 +4,6 @@ Documents are admitted in order, each against those stored before it, as on an A
 webhooks installed.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
 

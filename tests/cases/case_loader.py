@@ -8,8 +8,6 @@ tests/cases/better/SUITE/NAME.yaml.
 Cases derived from upstream test files are not in the repository. INGRESSCTL_CASES=DIR adds them.
 """
 
-from __future__ import annotations
-
 import functools
 import os
 import re

@@ -3,8 +3,6 @@
 An unknown field, operator or measure fails the case.
 """
 
-from __future__ import annotations
-
 import fnmatch
 import json
 import re
@@ -153,7 +151,7 @@ def _is_equal(actual: Any, expected: Any) -> bool:
             _is_equal(actual[key], expected[key]) for key in actual
         )
     if isinstance(actual, list | tuple) and isinstance(expected, list | tuple):
-        return len(actual) == len(expected) and all(map(_is_equal, actual, expected))
+        return len(actual) == len(expected) and all(map(_is_equal, actual, expected, strict=True))
     return bool(actual == expected)
 
 

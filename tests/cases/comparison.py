@@ -1,7 +1,5 @@
 """Compare actual objects with those that a case expects."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Mapping
 from typing import Any

@@ -1,7 +1,5 @@
 """Collect cases from the repository, or from the folders passed with --cases."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.cases import case_loader, summary

@@ -1,7 +1,5 @@
 """Check the result of a case against its expectations. Also used by the e2e tests."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import yaml

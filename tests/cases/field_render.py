@@ -3,8 +3,6 @@
 It is started once per hash seed, so it keeps its imports small.
 """
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Sequence
 from dataclasses import replace

@@ -4,8 +4,6 @@ An unknown key, operator or measure fails the case, as does a key that needs inf
 this runner lacks.
 """
 
-from __future__ import annotations
-
 import copy
 import functools
 import os

@@ -5,8 +5,6 @@ Routing takes readiness and URLs from the stored status. Workloads are rendered 
 default serving runtimes, which every KServe cluster has.
 """
 
-from __future__ import annotations
-
 import copy
 import functools
 import time

@@ -1,7 +1,5 @@
 """Run cases of the graph-validation and graph-render suites."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterable, Iterator
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Collect the admission and reconcile errors of a field case's input."""
 
-from __future__ import annotations
-
 from ingressctl.api.refs import Raw
 from ingressctl.core import findings as table
 from ingressctl.plan.checks import runner

@@ -4,8 +4,6 @@ Dotted names with ``[*]`` (all entries), ``*`` (all values of a map), ``[n]``,
 ``[key=value]`` (all entries that have it) and ``["quoted.key"]``.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Mapping
 from typing import Any

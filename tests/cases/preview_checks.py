@@ -3,8 +3,6 @@
 Findings come from the same functions that `check`, `preview` and `explain` call.
 """
 
-from __future__ import annotations
-
 import time
 from collections.abc import Iterable, Mapping
 from typing import Any

@@ -1,7 +1,5 @@
 """Reduce a snapshot to the objects and fields that a case compares."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import Any
 

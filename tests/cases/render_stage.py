@@ -4,8 +4,6 @@ The recorded objects contain the API server's defaults, so both sides get them b
 compared.
 """
 
-from __future__ import annotations
-
 import base64
 import copy
 import json

@@ -1,7 +1,5 @@
 """The result of running a case."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 
 from ingressctl.api.refs import Raw

@@ -1,7 +1,5 @@
 """Run one case with the runner of its suite."""
 
-from __future__ import annotations
-
 from tests.cases import evaluation, field_stage, stages
 from tests.cases.autoscaling import runner as autoscaling_runner
 from tests.cases.case_loader import CaseRun

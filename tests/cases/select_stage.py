@@ -4,8 +4,6 @@ Workloads are marked ready between passes, as when the cases were recorded, so t
 created.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import dataclass, field
 from datetime import UTC, datetime

@@ -1,7 +1,5 @@
 """The defaults that the API server and CRD schemas add to workloads, as recorded in the cases."""
 
-from __future__ import annotations
-
 import copy
 from typing import Any
 

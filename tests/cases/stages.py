@@ -1,7 +1,5 @@
 """Build the snapshot and settings of a case and run the stage that it names."""
 
-from __future__ import annotations
-
 import random
 from collections.abc import Callable, Iterable, Mapping
 from dataclasses import replace

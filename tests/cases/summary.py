@@ -1,7 +1,5 @@
 """Describe which cases a pytest run included and which it left out."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator, Sequence
 from pathlib import Path

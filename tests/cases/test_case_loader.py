@@ -1,7 +1,5 @@
 """The selection of cases from the repository, INGRESSCTL_CASES and --cases."""
 
-from __future__ import annotations
-
 import pytest
 import yaml
 

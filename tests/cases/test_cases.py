@@ -1,7 +1,5 @@
 """Run every case in each of its compatibility modes."""
 
-from __future__ import annotations
-
 from tests.cases import runner
 from tests.cases.case_loader import CaseRun
 

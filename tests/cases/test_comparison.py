@@ -1,7 +1,5 @@
 """The case runner ignores differences that an API server would not store."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from tests.cases import comparison

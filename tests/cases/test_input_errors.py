@@ -1,7 +1,5 @@
 """The case runner attributes each error to the object that reports it."""
 
-from __future__ import annotations
-
 from ingressctl.core.compat.differences import Compat
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Snapshot

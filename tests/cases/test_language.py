@@ -1,7 +1,5 @@
 """The operators and paths of field case checks."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """Traffic assertions: every key passes for the right value and fails for a wrong one."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -5,8 +5,6 @@ and `clients` have no effect. A key that needs a live backend or a stateful clie
 instead of being skipped. Unknown keys raise ValueError.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Any, Literal
 

@@ -4,8 +4,6 @@ Cases select a Cluster, RouteConfiguration, VirtualHost or Route by name or host
 always exposed as `http2ProtocolOptions`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from typing import Any
 

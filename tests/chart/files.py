@@ -1,7 +1,5 @@
 """Read the Helm chart's files."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Any
 

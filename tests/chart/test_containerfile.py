@@ -3,8 +3,6 @@
 Its commands must match the Makefile's, and the wheel must build from the files that it copies.
 """
 
-from __future__ import annotations
-
 import json
 import re
 import shlex
@@ -63,14 +61,15 @@ def test_nothing_else_comes_from_an_index() -> None:
     assert all("--no-index --find-links /wheels" in text for text in installs)
 
 
-def test_the_workflow_tests_the_oldest_python_and_that_of_the_image() -> None:
+def test_the_package_the_workflow_and_the_image_agree_on_the_python_version() -> None:
     workflow = yaml.safe_load((files.ROOT / ".github/workflows/ci.yaml").read_text("utf-8"))
     matrix = workflow["jobs"]["verify"]["strategy"]["matrix"]
-    oldest, newest = matrix["python"]
-    assert PROJECT["project"]["requires-python"] == f">={oldest}"
+    version = (files.ROOT / ".python-version").read_text("utf-8").strip()
+    assert PROJECT["project"]["requires-python"] == f">={version}"
+    assert matrix["python"] == [f"{version}-bookworm"]
     assert {"test", "test-slow"} <= set(matrix["targets"])
     images = {rest.split()[0] for word, rest in LINES if word == "FROM"}
-    assert images == {f"docker.io/library/python:{newest}-slim"}
+    assert images == {f"docker.io/library/python:{version}-slim"}
 
 
 def test_the_chart_and_the_manual_name_the_version_of_the_program() -> None:

@@ -1,7 +1,5 @@
 """Every value is described, checked by the schema, and used by a template."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Iterator, Mapping

@@ -1,7 +1,5 @@
 """InferenceService manifests with canaries and rollout plans."""
 
-from __future__ import annotations
-
 BLUE = """\
   - trafficPercent: 20  # since Monday
     predictor:

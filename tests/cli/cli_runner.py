@@ -1,7 +1,5 @@
 """Run the CLI in the test process and capture its output."""
 
-from __future__ import annotations
-
 import io
 import sys
 from collections.abc import Mapping

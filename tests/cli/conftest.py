@@ -1,7 +1,5 @@
 """Isolate CLI tests from the developer's kubeconfig and environment."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Iterator
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Knative Service manifests with traffic targets."""
 
-from __future__ import annotations
-
 import json
 
 HEAD = """\

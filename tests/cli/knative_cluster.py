@@ -1,7 +1,5 @@
 """A simulated cluster in which ingressctl has deployed Knative Services."""
 
-from __future__ import annotations
-
 import copy
 import json
 from datetime import UTC, datetime

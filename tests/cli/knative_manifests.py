@@ -1,7 +1,5 @@
 """Build Knative manifests and review them with `check`."""
 
-from __future__ import annotations
-
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Snapshot
 from ingressctl.reconcile.admission import admission_review

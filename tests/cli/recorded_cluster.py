@@ -1,7 +1,5 @@
 """Load a recorded KServe cluster into the fake API server."""
 
-from __future__ import annotations
-
 import functools
 import pickle
 from pathlib import Path

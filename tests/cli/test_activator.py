@@ -1,7 +1,5 @@
 """The arguments of `ingressctl activator`."""
 
-from __future__ import annotations
-
 import asyncio
 import subprocess
 import sys

@@ -1,7 +1,5 @@
 """Bad input gets one error with its location and a remedy, exit code 2, and no partial output."""
 
-from __future__ import annotations
-
 import errno
 import http.server
 import os

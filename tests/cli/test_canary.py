@@ -1,7 +1,5 @@
 """`canary` on files, and tags in the output of other commands."""
 
-from __future__ import annotations
-
 import json
 import os
 import shlex

@@ -1,7 +1,5 @@
 """`canary` on Knative Services."""
 
-from __future__ import annotations
-
 import json
 
 import pytest

@@ -1,7 +1,5 @@
 """Which model `canary abort` and a revert give the traffic to, in Knative mode beside KServe."""
 
-from __future__ import annotations
-
 import json
 
 import pytest

@@ -1,7 +1,5 @@
 """`check` separates the findings that a change introduces from existing and suppressed ones."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """With a cluster as the baseline, commands only read, paginate, and report what they cannot see."""
 
-from __future__ import annotations
-
 import socket
 from pathlib import Path
 

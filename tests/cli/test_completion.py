@@ -1,7 +1,5 @@
 """Shell completion offers commands, flags and providers, and prints no errors."""
 
-from __future__ import annotations
-
 import socket
 import subprocess
 import sys

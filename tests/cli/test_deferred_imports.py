@@ -1,7 +1,5 @@
 """The registries load a function or an adapter when it is first needed."""
 
-from __future__ import annotations
-
 import ast
 import json
 import subprocess

@@ -1,7 +1,5 @@
 """`describe` on a cluster and on files."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Exit codes are the same in every output format."""
 
-from __future__ import annotations
-
 import json
 import shutil
 from pathlib import Path

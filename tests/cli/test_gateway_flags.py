@@ -1,7 +1,5 @@
 """Invalid gateway flags are reported before the controller connects to a cluster."""
 
-from __future__ import annotations
-
 import subprocess
 import sys
 

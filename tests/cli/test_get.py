@@ -1,7 +1,5 @@
 """`get` lists routes and resources from files, a directory and a cluster."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

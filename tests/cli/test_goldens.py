@@ -4,8 +4,6 @@ Each golden also lists texts that its output must contain. `GOLDENS=write` rewri
 review the difference before you commit it.
 """
 
-from __future__ import annotations
-
 import os
 from dataclasses import dataclass
 from pathlib import Path

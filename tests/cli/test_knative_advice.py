@@ -1,7 +1,5 @@
 """Warnings and remedies for the common mistakes in Knative manifests."""
 
-from __future__ import annotations
-
 import pytest
 import yaml
 

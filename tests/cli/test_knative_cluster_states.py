@@ -1,7 +1,5 @@
 """The commands on a cluster whose Knative Services are idle, scaling or failing."""
 
-from __future__ import annotations
-
 import copy
 
 import pytest

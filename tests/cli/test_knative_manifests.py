@@ -1,7 +1,5 @@
 """`check` and `preview` predict the verdict of Knative's webhook on manifests."""
 
-from __future__ import annotations
-
 import copy
 
 import pytest

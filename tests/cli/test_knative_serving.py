@@ -1,7 +1,5 @@
 """The read-only commands on Knative Serving's resources, from files and from a cluster."""
 
-from __future__ import annotations
-
 import copy
 import json
 import re

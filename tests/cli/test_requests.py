@@ -1,7 +1,5 @@
 """The sample requests that `preview` prints are served by the routes that it would create."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """Secret values are masked in every output format, but changes to them are reported."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from tests.cli.cli_runner import run

@@ -1,7 +1,5 @@
 """`describe` distinguishes a canary that is starting from one that has failed."""
 
-from __future__ import annotations
-
 import json
 
 import pytest

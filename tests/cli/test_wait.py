@@ -1,7 +1,5 @@
 """`wait` watches a cluster, and exits early when waiting cannot help."""
 
-from __future__ import annotations
-
 import json
 import re
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Fixtures for a seeded API server and its kubeconfig."""
 
-from __future__ import annotations
-
 from collections.abc import AsyncIterator
 from pathlib import Path
 

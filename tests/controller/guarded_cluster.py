@@ -1,7 +1,5 @@
 """A cluster with enough services for a wrong domain to trigger the mass-change guard."""
 
-from __future__ import annotations
-
 import json
 import logging
 import re

@@ -1,7 +1,5 @@
 """An InferenceService in Knative mode, and the status that Knative reports for it."""
 
-from __future__ import annotations
-
 from ingressctl.core import route_format
 from tests.apiserver import builders
 from tests.apiserver.replica import build_config, eventually

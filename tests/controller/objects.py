@@ -1,7 +1,5 @@
 """Objects shared by the controller tests."""
 
-from __future__ import annotations
-
 from typing import Any
 
 ROUTER = dict.fromkeys(("cpuRequest", "cpuLimit", "memoryRequest", "memoryLimit"), "1")

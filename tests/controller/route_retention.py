@@ -1,7 +1,5 @@
 """Conditions that keep a controller from writing routes, and the routes that remain."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from pathlib import Path
 from typing import Any

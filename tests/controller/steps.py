@@ -1,7 +1,5 @@
 """Actions and queries shared by the controller tests."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from tests.apiserver import builders

@@ -1,7 +1,5 @@
 """The running controller reports and skips invalid objects, and reconciles the others."""
 
-from __future__ import annotations
-
 import json
 import logging
 from pathlib import Path

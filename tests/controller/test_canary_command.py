@@ -1,7 +1,5 @@
 """`canary`, `wait --for rollout` and `describe` against an API server and a controller."""
 
-from __future__ import annotations
-
 import asyncio
 import copy
 import json

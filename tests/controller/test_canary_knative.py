@@ -1,7 +1,5 @@
 """`canary` on a Knative Service in an API server."""
 
-from __future__ import annotations
-
 import asyncio
 
 import yaml

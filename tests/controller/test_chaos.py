@@ -4,8 +4,6 @@ The final state must equal that without faults, with no internal error and a bou
 requests and writes.
 """
 
-from __future__ import annotations
-
 import asyncio
 import json
 import logging

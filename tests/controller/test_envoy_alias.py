@@ -1,7 +1,5 @@
 """With the envoy provider, the advertised cluster-local address resolves to the gateway."""
 
-from __future__ import annotations
-
 import pytest
 
 from ingressctl.core.settings import Settings

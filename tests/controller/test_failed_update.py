@@ -1,7 +1,5 @@
 """A Knative-mode service whose update failed, while its previous revision keeps serving."""
 
-from __future__ import annotations
-
 import pytest
 
 from ingressctl.core.settings import Settings

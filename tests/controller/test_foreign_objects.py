@@ -1,7 +1,5 @@
 """Objects of other owners whose names collide with generated objects."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 from typing import Any

@@ -1,7 +1,5 @@
 """A replaced host outlives its URL in the status by the settle time, on the built-in gateway."""
 
-from __future__ import annotations
-
 import pytest_asyncio
 
 from ingressctl.api.refs import ref_of

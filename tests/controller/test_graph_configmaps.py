@@ -1,7 +1,5 @@
 """Only labelled router ConfigMaps are watched."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

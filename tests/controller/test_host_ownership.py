@@ -1,7 +1,5 @@
 """A host stays with its owner when x-team in namespace a and x in team-a both claim it."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Any
 

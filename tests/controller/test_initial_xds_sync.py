@@ -1,7 +1,5 @@
 """Proxies are not served until the initial route set is complete."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from urllib.parse import urlsplit
 

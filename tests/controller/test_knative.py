@@ -1,7 +1,5 @@
 """A ready Knative-mode service is edited while Knative reports no new status."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

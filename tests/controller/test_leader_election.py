@@ -1,7 +1,5 @@
 """Only the leader writes, and its writes end before another replica can lead."""
 
-from __future__ import annotations
-
 import asyncio
 import time
 from dataclasses import replace

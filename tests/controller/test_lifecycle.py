@@ -1,7 +1,5 @@
 """The lifecycle of an InferenceService's objects, without redundant requests."""
 
-from __future__ import annotations
-
 import asyncio
 import copy
 import itertools

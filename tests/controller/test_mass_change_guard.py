@@ -1,7 +1,5 @@
 """A change that removes served hosts from many services waits for approval."""
 
-from __future__ import annotations
-
 import asyncio
 import json
 import re

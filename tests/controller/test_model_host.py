@@ -1,7 +1,5 @@
 """The mass-change guard protects the model host."""
 
-from __future__ import annotations
-
 from ingressctl.api.model_host import MODELS
 from ingressctl.providers.envoy import names
 from tests.apiserver import builders

@@ -1,7 +1,5 @@
 """The routes of a former provider serve until those of the new one do."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from pathlib import Path
 from typing import Any

@@ -1,7 +1,5 @@
 """Routes survive a failed reconcile, but a private service never stays public."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """A new controller gives a new Envoy the routes that the old controller served."""
 
-from __future__ import annotations
-
 import base64
 from dataclasses import replace
 

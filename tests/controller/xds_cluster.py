@@ -1,7 +1,5 @@
 """An API server with fake workloads, and controllers whose xDS resources can be compared."""
 
-from __future__ import annotations
-
 import asyncio
 import base64
 import contextlib

@@ -1,7 +1,5 @@
 """An xDS client that records what a controller serves."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Callable, Iterable, Mapping
 

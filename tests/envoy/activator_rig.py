@@ -1,7 +1,5 @@
 """An in-cluster activator with a real Envoy, a fake API server and stand-ins for queue-proxies."""
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 import json

@@ -1,7 +1,5 @@
 """Model servers with controllable faults, and a load generator."""
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 import io

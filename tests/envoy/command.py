@@ -1,7 +1,5 @@
 """Run `ingressctl up` as a process and call its gateway."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 import sys

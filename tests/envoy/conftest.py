@@ -1,7 +1,5 @@
 """A fixture that runs a real Envoy."""
 
-from __future__ import annotations
-
 from collections.abc import AsyncIterator
 
 import pytest

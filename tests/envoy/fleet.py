@@ -1,7 +1,5 @@
 """Run controller replicas that serve xDS over mutual TLS, and an Envoy client."""
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 import json

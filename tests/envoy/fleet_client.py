@@ -1,7 +1,5 @@
 """Send requests continuously while the configuration changes."""
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 from collections.abc import AsyncIterator

@@ -1,7 +1,5 @@
 """A model pod that streams tokens over gRPC."""
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 

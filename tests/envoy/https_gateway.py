@@ -1,7 +1,5 @@
 """A controller replica and a real Envoy with an HTTPS port."""
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 import json

@@ -1,7 +1,5 @@
 """Run the local proxy of `ingressctl up` in the test process."""
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 from collections.abc import AsyncIterator, Callable

@@ -1,7 +1,5 @@
 """A test rig that serves routes through a real Envoy to stub backends."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterable, Iterator
 from types import TracebackType

@@ -1,7 +1,5 @@
 """Shorthand builders for the route model."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from ingressctl.api.refs import Owner, Ref

@@ -3,8 +3,6 @@
 While the file that $LOADING names exists, it listens but is not ready.
 """
 
-from __future__ import annotations
-
 import asyncio
 import os
 import sys

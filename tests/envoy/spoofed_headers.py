@@ -1,7 +1,5 @@
 """Headers that only a proxy may set, as a client could send them."""
 
-from __future__ import annotations
-
 SPOOFED = {
     "x-envoy-upstream-rq-timeout-ms": "1",
     "x-envoy-upstream-rq-per-try-timeout-ms": "1",

@@ -1,7 +1,5 @@
 """Routes to a streaming backend, directly and through the second hop."""
 
-from __future__ import annotations
-
 from ingressctl.core.model import External, RewriteHost, Route, WeightedBackend
 from tests.envoy import route_builders
 

@@ -1,7 +1,5 @@
 """The in-cluster activator with a real Envoy."""
 
-from __future__ import annotations
-
 import asyncio
 
 import aiohttp

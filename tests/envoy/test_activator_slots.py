@@ -3,8 +3,6 @@
 These pods have no queue-proxy, so a request that exceeded the limit would show in their `peak`.
 """
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 

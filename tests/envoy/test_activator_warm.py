@@ -1,7 +1,5 @@
 """Requests that the activator's real Envoy forwards by itself."""
 
-from __future__ import annotations
-
 import asyncio
 import time
 

@@ -1,7 +1,5 @@
 """No request fails while routes change."""
 
-from __future__ import annotations
-
 import asyncio
 from collections import Counter
 

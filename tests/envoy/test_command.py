@@ -1,7 +1,5 @@
 """``ingressctl up``, run as a process."""
 
-from __future__ import annotations
-
 import json
 import re
 import signal

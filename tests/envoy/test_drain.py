@@ -1,7 +1,5 @@
 """The chart's preStop hook, run against a real gateway."""
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 

@@ -3,8 +3,6 @@
 `pytest tests/envoy/test_explain_accuracy.py --truth-worlds 2000` tries more worlds.
 """
 
-from __future__ import annotations
-
 import asyncio
 import random
 from collections.abc import Iterator

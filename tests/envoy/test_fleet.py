@@ -1,7 +1,5 @@
 """In-cluster Envoys: mutual TLS, complete snapshots and lossless replica changes."""
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 import ssl

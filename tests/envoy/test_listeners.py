@@ -1,7 +1,5 @@
 """Request limits, forwarded headers, the access log and the internal listener."""
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 import json

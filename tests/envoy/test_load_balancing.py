@@ -1,7 +1,5 @@
 """Requests avoid failing and busy endpoints, and are never delivered twice."""
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 

@@ -1,7 +1,5 @@
 """The requests that `up` prints reach their tags, and `canary status` observes them."""
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 import json

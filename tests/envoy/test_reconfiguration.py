@@ -1,7 +1,5 @@
 """A running Envoy accepts new listener and cluster settings without failing a request."""
 
-from __future__ import annotations
-
 import aiohttp
 
 from ingressctl.providers.envoy.options import GatewayOptions

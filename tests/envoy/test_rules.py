@@ -1,7 +1,5 @@
 """A real Envoy and the route table agree on each kind of match and rewrite."""
 
-from __future__ import annotations
-
 import pytest
 
 from ingressctl.api.records import replace

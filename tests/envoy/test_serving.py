@@ -1,7 +1,5 @@
 """A real Envoy serves requests with the generated xDS resources."""
 
-from __future__ import annotations
-
 import pytest
 
 from ingressctl.core.model import External, RewriteHost, WeightedBackend

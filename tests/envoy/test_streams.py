@@ -1,7 +1,5 @@
 """Long responses and large requests are not limited by default."""
 
-from __future__ import annotations
-
 import asyncio
 import io
 from collections.abc import AsyncIterator

@@ -1,7 +1,5 @@
 """`up` serves the routes of its files, and applies edits until it is stopped."""
 
-from __future__ import annotations
-
 import asyncio
 import json
 import os
@@ -307,7 +305,7 @@ def _lives(pid: int) -> bool:
     """Return whether the process is running. A zombie does not count."""
     try:
         return " Z " not in Path(f"/proc/{pid}/stat").read_text()
-    except (FileNotFoundError, ProcessLookupError):
+    except FileNotFoundError, ProcessLookupError:
         return False
 
 

@@ -1,7 +1,5 @@
 """`up` runs a router for each graph, whose steps call the services that `up` serves."""
 
-from __future__ import annotations
-
 import asyncio
 import json
 import re

@@ -1,7 +1,5 @@
 """`up --run` with a real Envoy and real backend processes."""
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 import io

@@ -1,7 +1,5 @@
 """Read where the traces of `explain` end."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from datetime import UTC, datetime
 

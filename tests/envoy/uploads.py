@@ -1,7 +1,5 @@
 """Clients that upload large bodies, and a gateway in front of the activator."""
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 import socket

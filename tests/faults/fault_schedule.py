@@ -1,7 +1,5 @@
 """A seeded schedule that assigns faults to requests."""
 
-from __future__ import annotations
-
 import random
 from collections import Counter
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """A reverse proxy that injects faults into API requests."""
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 import ssl
@@ -73,7 +71,7 @@ class FaultProxy:
         fault = self.faults.choose(request.method, is_watch=is_watch, is_list=is_list)
         try:
             return await self._forward(request, fault, is_watch=is_watch)
-        except (DisconnectError, aiohttp.ClientError, ConnectionError):
+        except DisconnectError, aiohttp.ClientError, ConnectionError:
             if request.transport is not None:
                 request.transport.abort()
             return web.Response(status=502)

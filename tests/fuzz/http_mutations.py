@@ -1,7 +1,5 @@
 """Seed HTTP/1.1 messages and mutations for differential fuzzing of the parsers."""
 
-from __future__ import annotations
-
 import itertools
 import random
 

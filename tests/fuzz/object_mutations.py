@@ -1,7 +1,5 @@
 """Hypothesis strategies that replace parts of an object with arbitrary JSON."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from hypothesis import strategies as st

@@ -4,8 +4,6 @@ Valid graphs are mutated at random places with random JSON. INGRESSCTL_FUZZ=N ru
 each test.
 """
 
-from __future__ import annotations
-
 import copy
 import json
 import os

@@ -4,8 +4,6 @@ Valid manifests are mutated at random places with random JSON. An object is used
 the schema of its kind (api/schemas/shapes). INGRESSCTL_FUZZ=N runs N examples for each test.
 """
 
-from __future__ import annotations
-
 import copy
 import os
 from dataclasses import replace

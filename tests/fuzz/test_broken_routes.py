@@ -4,8 +4,6 @@ Each field is replaced by each kind of invalid value. Objects that violate their
 (api/schemas/shapes) are skipped, as they are when loaded.
 """
 
-from __future__ import annotations
-
 import copy
 from collections.abc import Iterator
 from typing import Any

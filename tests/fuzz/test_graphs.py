@@ -4,8 +4,6 @@ No call may be left running. Only under `--compat kserve` may a connection close
 INGRESSCTL_FUZZ=N runs N examples.
 """
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 import gzip

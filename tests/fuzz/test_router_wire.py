@@ -4,8 +4,6 @@ If two parsers accept a request, they must agree on where it ends, because a dis
 request smuggling. `INGRESSCTL_FUZZ=N` tries 10 N messages.
 """
 
-from __future__ import annotations
-
 import asyncio
 import io
 import os
@@ -94,7 +92,7 @@ def by_aiohttp(data: bytes) -> list[One]:
     found: list[One] = []
     try:
         messages, _, _ = parser.feed_data(data)
-    except (http_exceptions.HttpProcessingError, ValueError):
+    except http_exceptions.HttpProcessingError, ValueError:
         return []
     for message, payload in messages:
         if not payload.is_eof():
@@ -182,7 +180,7 @@ def answer_by_aiohttp(data: bytes) -> tuple[int, bytes] | None:
     try:
         messages, _, _ = parser.feed_data(data)
         parser.feed_eof()
-    except (http_exceptions.HttpProcessingError, aiohttp.ClientError, ValueError):
+    except http_exceptions.HttpProcessingError, aiohttp.ClientError, ValueError:
         return None
     for message, payload in messages:
         if message.code >= 200:

@@ -1,7 +1,5 @@
 """KIngresses and the objects around them."""
 
-from __future__ import annotations
-
 from ingressctl.api.knative import ingresses
 from ingressctl.core.status import conditions
 

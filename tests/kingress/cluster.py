@@ -1,7 +1,5 @@
 """A fake API server with gateway pods that answer the probes of KIngresses."""
 
-from __future__ import annotations
-
 import contextlib
 import re
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """A loopback server that answers probes as a gateway pod would."""
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 

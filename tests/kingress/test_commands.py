@@ -1,7 +1,5 @@
 """KIngresses on the command line."""
 
-from __future__ import annotations
-
 import pytest
 import yaml
 

@@ -1,7 +1,5 @@
 """The controller as Knative's network layer, with two gateway pods."""
 
-from __future__ import annotations
-
 import logging
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """A KIngress cannot take a host from another namespace."""
 
-from __future__ import annotations
-
 import pytest
 import yaml
 

@@ -1,7 +1,5 @@
 """One probe against a real socket."""
 
-from __future__ import annotations
-
 import asyncio
 import base64
 import contextlib

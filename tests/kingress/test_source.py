@@ -1,7 +1,5 @@
 """The KIngress source, simulated without a cluster."""
 
-from __future__ import annotations
-
 import json
 from datetime import UTC, datetime, timedelta
 

@@ -1,7 +1,5 @@
 """Objects in which several fields, or several objects, multiply each other's cost."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from ingressctl.api import limits

@@ -4,8 +4,6 @@ The fields are those of the seeds, those of the CRD schemas, and every annotatio
 names. Each is filled up to the API server's limit, and again up to ingressctl's own.
 """
 
-from __future__ import annotations
-
 import json
 import random
 import re

@@ -1,7 +1,5 @@
 """Pass objects to the webhook, the controller and `check`, without a server in between."""
 
-from __future__ import annotations
-
 import json
 import re
 from dataclasses import replace

@@ -99,7 +99,7 @@ def list_steps():
     steps = []
     for history in sorted(Path(folder).glob("[ab]*/")) if folder else ():
         dumps = sorted(history.glob("*.after.json"))
-        steps += map(Step, dumps, (None, *dumps))
+        steps += map(Step, dumps, (None, *dumps), strict=False)
     return steps
 
 

@@ -1,7 +1,5 @@
 """A real controller on the fake API server, in each deployment mode and with several providers."""
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 import json

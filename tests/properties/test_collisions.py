@@ -4,8 +4,6 @@ The current owner keeps it. Otherwise the oldest claimant wins, and then the fir
 name. The others report the conflict, and take over when the owner is deleted.
 """
 
-from __future__ import annotations
-
 import itertools
 import json
 from collections import defaultdict

@@ -4,8 +4,6 @@ After each change, only the objects that the dependency index names are reconcil
 are compared with a full reconcile of a new snapshot.
 """
 
-from __future__ import annotations
-
 import copy
 import json
 import os

@@ -1,7 +1,5 @@
 """No edit in one namespace moves a live host of another, and a Ready object has its hosts."""
 
-from __future__ import annotations
-
 import dataclasses
 from collections import defaultdict
 from datetime import timedelta

@@ -1,7 +1,5 @@
 """After any history, a new controller gives a new Envoy the resources that the old one served."""
 
-from __future__ import annotations
-
 import json
 from random import Random
 

@@ -3,8 +3,6 @@
 tests/worlds.py generates each world from a seed, which a failure reports.
 """
 
-from __future__ import annotations
-
 import random
 from collections.abc import Iterator
 from datetime import UTC, datetime

@@ -1,7 +1,5 @@
 """An in-memory cluster with the controllers that Knative Serving depends on."""
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 from dataclasses import dataclass, replace

@@ -1,7 +1,5 @@
 """A fake API server that is prepared for the Knative Serving controllers."""
 
-from __future__ import annotations
-
 from unittest.mock import AsyncMock
 
 import pytest_asyncio

@@ -1,7 +1,5 @@
 """Simulate Knative Serving without an API server."""
 
-from __future__ import annotations
-
 from datetime import UTC, datetime
 
 from ingressctl.core.settings import Settings

@@ -1,7 +1,5 @@
 """The controller in place of Knative Serving, from a Service down to its KIngress."""
 
-from __future__ import annotations
-
 import logging
 
 import pytest

@@ -1,7 +1,5 @@
 """The flags and the installation check for replacing Knative Serving."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from datetime import UTC, datetime
 

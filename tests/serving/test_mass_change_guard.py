@@ -1,7 +1,5 @@
 """The mass-change guard holds the hosts of Knative's Routes too."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

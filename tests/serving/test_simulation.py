@@ -1,7 +1,5 @@
 """The simulation of Serving's reconcilers reaches the state that a cluster would."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

@@ -1,7 +1,5 @@
 """InferenceGraphs for the soak tests of the router."""
 
-from __future__ import annotations
-
 from typing import Any
 
 ALLOWED: dict[str, set[int]] = {

@@ -1,7 +1,5 @@
 """Model servers with various failure modes, for soak tests of the router."""
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 import random
@@ -96,7 +94,7 @@ class Steps:
                 await read_request(reader)
                 while await handler(reader, writer):
                     await read_request(reader)
-            except (ConnectionError, asyncio.IncompleteReadError, asyncio.CancelledError):
+            except ConnectionError, asyncio.IncompleteReadError, asyncio.CancelledError:
                 pass
             finally:
                 self._tasks.discard(task)

@@ -1,7 +1,5 @@
 """Flood one model through the chart's gateway and an activator, with default limits."""
 
-from __future__ import annotations
-
 import subprocess
 import sys
 

@@ -4,8 +4,6 @@ An exception refers to its frames. If a frame also refers to the exception, the 
 request's bodies in memory until the next collection.
 """
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 import gc

@@ -4,8 +4,6 @@ INGRESSCTL_SOAK_SECONDS sets the duration. Every request must get a status that 
 memory must stay flat, and no connection or call may remain.
 """
 
-from __future__ import annotations
-
 import asyncio
 import json
 import os
@@ -68,7 +66,7 @@ class Load:
             while size := int(await raw.reader.readuntil(b"\r\n"), 16):
                 await raw.reader.readexactly(size + 2)
             await raw.reader.readexactly(2)
-        except (ConnectionError, asyncio.IncompleteReadError):
+        except ConnectionError, asyncio.IncompleteReadError:
             return False
         return True
 

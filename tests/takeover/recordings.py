@@ -1,7 +1,5 @@
 """The recorded clusters that ingressctl takes over."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Run explain against the objects that KServe created."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from urllib.parse import urlsplit
 

@@ -3,8 +3,6 @@
 The objects are those that its own controller rendered in the recorded cases.
 """
 
-from __future__ import annotations
-
 from datetime import UTC, datetime
 
 import pytest

@@ -1,7 +1,5 @@
 """The status that KServe wrote is the status that follows from the same workloads."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from datetime import UTC, datetime
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Taking over a cluster from KServe causes no unexplained change."""
 
-from __future__ import annotations
-
 from datetime import UTC, datetime
 from pathlib import Path
 

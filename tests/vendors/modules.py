@@ -1,7 +1,5 @@
 """Fetch third-party CRDs from Go modules instead of copying them into the repository."""
 
-from __future__ import annotations
-
 import json
 import os
 import shutil
@@ -27,7 +25,7 @@ def folder(module: str) -> Path:
     go = shutil.which("go")
     if go is None:
         _skip_or_fail(
-            "Go is not installed; install Go 1.26 or newer to check against vendors' CRDs"
+            "Go is not installed; install Go 1.27 or newer to check against vendors' CRDs"
         )
     process = subprocess.run(
         [str(go), "mod", "download", "-json", module],

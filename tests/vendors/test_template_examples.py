@@ -1,7 +1,5 @@
 """The shipped provider templates, field by field against the vendors' CRDs."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from pathlib import Path
 from typing import Any

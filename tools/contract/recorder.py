@@ -3,8 +3,6 @@
 Providers may not import sources, so the contract cannot build these routes itself.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator
 from datetime import UTC, datetime

@@ -3,8 +3,6 @@
 The controller's other roles come from `reconcile.resources.rbac`, and have a table of their own.
 """
 
-from __future__ import annotations
-
 import re
 import shutil
 import subprocess

@@ -3,8 +3,6 @@
 `make docs` adds the links, and a test fails for a page that lacks one.
 """
 
-from __future__ import annotations
-
 import os
 import re
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Format the index of finding codes, which has one line for each."""
 
-from __future__ import annotations
-
 import itertools
 
 from ingressctl.core import findings

@@ -9,8 +9,6 @@ from finding codes to their reference. With arguments, only those pages are rege
 The table of the chart's own roles is regenerated only if Helm is installed.
 """
 
-from __future__ import annotations
-
 import contextlib
 import json
 import os

@@ -1,7 +1,5 @@
 """Break long shell commands into lines, so that the site shows them without scrolling."""
 
-from __future__ import annotations
-
 import re
 
 WIDTH = 92

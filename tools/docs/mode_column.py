@@ -1,7 +1,5 @@
 """Fill in the Mode column of the configuration reference from the catalog of settings."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

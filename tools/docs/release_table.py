@@ -1,7 +1,5 @@
 """Generate the table of KServe's features by release."""
 
-from __future__ import annotations
-
 from ingressctl.api.kserve import releases
 from ingressctl.api.kserve.releases import Feature
 from ingressctl.plan.doc_tables import format_table

@@ -1,7 +1,5 @@
 """MkDocs hooks that adapt pages written for a repository browser to the site."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 from typing import Any

@@ -4,8 +4,6 @@ A setting is named ``WHERE:KEY``. WHERE is a key of inferenceservice-config, one
 ConfigMaps, ``annotation`` or ``label``.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from fnmatch import fnmatchcase
 from functools import cache

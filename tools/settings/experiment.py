@@ -3,8 +3,6 @@
 ``python -m tools.settings.experiment [PATTERN]`` prints the outcomes that differ from the catalog.
 """
 
-from __future__ import annotations
-
 import json
 import re
 import sys

@@ -11,7 +11,7 @@ runs:
   steps:
     - uses: actions/setup-go@v6
       with:
-        go-version: "1.26"
+        go-version: "1.27"
         cache: false # the programs are cached instead, which are far smaller than Go's build cache
     - uses: mamba-org/setup-micromamba@v3
       with:

@@ -1,7 +1,5 @@
 """Run buildah with private storage, and push the results to the node's registry."""
 
-from __future__ import annotations
-
 import hashlib
 import os
 import re

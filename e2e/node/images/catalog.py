@@ -1,7 +1,5 @@
 """The images in the node's registry, and their inputs."""
 
-from __future__ import annotations
-
 import re
 import shutil
 from pathlib import Path

@@ -8,8 +8,6 @@ responses. With HANG_EVERY=N, every Nth POST gets no response. FAIL_PERCENT of t
 With CLOSE_ON_DRAIN, each response after SIGTERM closes its connection.
 """
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 import json

@@ -4,8 +4,6 @@ Istio's stats filter is not in plain Envoy. This container runs beside one, read
 and listens on Istio's metrics port. It applies `filter` to the names that Istio's statistics have.
 """
 
-from __future__ import annotations
-
 import re
 
 import aiohttp

@@ -4,8 +4,6 @@ The arguments are the REST HOST:PORT, the gRPC HOST:PORT and the model name. The
 as JSON, keyed by protocol.
 """
 
-from __future__ import annotations
-
 import asyncio
 import json
 import sys

@@ -4,8 +4,6 @@ Like KServe's transformers, it keeps its connections open and forwards only the 
 PROPAGATE_HEADERS lists.
 """
 
-from __future__ import annotations
-
 import argparse
 import asyncio
 import os

@@ -3,8 +3,6 @@
 It responds with the pod's name and namespace, so tests can see which pod a request reached.
 """
 
-from __future__ import annotations
-
 import os
 import signal
 

@@ -5,8 +5,6 @@ image named `ko://PACKAGE` is the test cluster's Go program of that package. An 
 no pattern fails to pull.
 """
 
-from __future__ import annotations
-
 import asyncio
 import fnmatch
 import functools

@@ -1,7 +1,5 @@
 """The lifecycle of a container: start, probe, restart with backoff, stop gracefully."""
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 import time

@@ -1,7 +1,5 @@
 """Resolve a container's environment variables and command from its spec."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any

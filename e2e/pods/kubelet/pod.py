@@ -1,7 +1,5 @@
 """The lifecycle of a pod: sandbox, init containers, containers, graceful termination."""
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 import shutil

@@ -4,8 +4,6 @@ There is no scheduler, so unbound pods are bound to this node. Pods on other nod
 create directly, are ignored.
 """
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 import logging

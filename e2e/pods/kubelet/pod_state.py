@@ -1,7 +1,5 @@
 """The state of the node, a pod and a container, which their lifecycles write and `status` reads."""
 
-from __future__ import annotations
-
 import asyncio
 import datetime
 from collections.abc import Mapping, Sequence

@@ -1,7 +1,5 @@
 """Container probes (exec, HTTP, TCP and gRPC) with their delays and thresholds."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import AsyncIterator, Awaitable, Callable, Mapping
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """Run a container as a process group inside its pod's namespaces."""
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 import os

@@ -3,8 +3,6 @@
 Only a pod that names an account gets them, so that other pods need no extra mount.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from pathlib import Path
 from typing import Any

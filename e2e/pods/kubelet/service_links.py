@@ -1,7 +1,5 @@
 """The variables through which a kubelet tells containers about the Services of their namespace."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Read the ConfigMaps, Secrets, ServiceAccount tokens and Services that a pod needs."""
 
-from __future__ import annotations
-
 import base64
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass

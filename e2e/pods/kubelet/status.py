@@ -1,7 +1,5 @@
 """Compute a pod's status from the state of its containers."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

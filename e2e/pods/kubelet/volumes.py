@@ -4,8 +4,6 @@ Containers share the host's file system. Each volume is bind-mounted in the cont
 namespace. A missing mount path is created in an overlay on its nearest existing parent.
 """
 
-from __future__ import annotations
-
 import shlex
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass

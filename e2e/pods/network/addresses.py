@@ -4,8 +4,6 @@ If addresses were reused immediately, client caches, proxies and conntrack entri
 pod's traffic to a new one.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 NODE = "10.244.0.1"

@@ -1,7 +1,5 @@
 """Back the `kubernetes` Service, so that pods can reach an API server that listens on loopback."""
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 

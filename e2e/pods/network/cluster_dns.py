@@ -4,8 +4,6 @@ A Service resolves to its ClusterIP. A headless Service resolves to its ready po
 their own hostnames, and an ExternalName is a CNAME. No other names exist.
 """
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """Run `ip` and `nft`, and check that they are installed."""
 
-from __future__ import annotations
-
 import asyncio
 import functools
 import os

@@ -3,8 +3,6 @@
 The lock holder can assume that any existing namespaces were left by a crashed run.
 """
 
-from __future__ import annotations
-
 import contextlib
 import fcntl
 import sys

@@ -4,8 +4,6 @@ Pods have /32 addresses, so all packets are routed through the node. This lets n
 NAT on replies, even between two pods.
 """
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 import json

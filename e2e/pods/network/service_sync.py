@@ -1,7 +1,5 @@
 """Keep nftables and DNS in sync with Services and EndpointSlices."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Mapping
 from typing import Any

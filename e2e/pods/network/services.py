@@ -4,8 +4,6 @@ Each connection goes to a random ready endpoint, or to a terminating one that is
 none is ready. A Service without endpoints rejects connections.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any

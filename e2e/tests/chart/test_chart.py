@@ -1,7 +1,5 @@
 """The chart renders with the real Helm, and a real API server accepts its objects."""
 
-from __future__ import annotations
-
 import json
 import os
 import shlex

@@ -4,8 +4,6 @@ Only addresses and folders of the bootstrap are others here than in a pod. In fr
 server stands an end of TLS that wants to see a certificate, as the controller does.
 """
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 import shutil

@@ -1,7 +1,5 @@
 """The chart's gateway values: draining, overload protection, the internal Service, upgrades."""
 
-from __future__ import annotations
-
 import asyncio
 import json
 import re

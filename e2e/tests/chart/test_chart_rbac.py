@@ -1,7 +1,5 @@
 """The chart grants exactly the permissions in the RBAC table, in each namespace."""
 
-from __future__ import annotations
-
 import itertools
 import json
 from collections.abc import Mapping

@@ -4,8 +4,6 @@ A service moves from one provider to the next, so that each provider's objects a
 deleted. All other controller tests check that no permission is missing.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable, Iterator, Mapping
 from pathlib import Path

@@ -1,7 +1,5 @@
 """describe, get and wait on a real API server, with read access to one namespace."""
 
-from __future__ import annotations
-
 import json
 import os
 import subprocess

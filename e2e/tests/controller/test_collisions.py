@@ -4,8 +4,6 @@ One service owns each, and the others report the conflict and take over when it 
 tests/properties tries every order.
 """
 
-from __future__ import annotations
-
 import asyncio
 import json
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """The controller's routes, statuses and deletions on a real API server, with the chart's RBAC."""
 
-from __future__ import annotations
-
 import json
 import os
 import signal

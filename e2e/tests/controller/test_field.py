@@ -1,7 +1,5 @@
 """Field cases that check the controller's writes and Events over time, on a real API server."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Callable
 from pathlib import Path

@@ -1,7 +1,5 @@
 """InferenceGraphs on a real API server: their objects, route, status and CRD."""
 
-from __future__ import annotations
-
 import json
 from typing import Any
 

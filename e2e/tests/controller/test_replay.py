@@ -3,8 +3,6 @@
 replay/left_out.yaml lists the cases that cannot be replayed.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Several replicas on a real API server: one writes at a time, and another one takes over."""
 
-from __future__ import annotations
-
 import itertools
 import json
 import os

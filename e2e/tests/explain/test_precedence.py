@@ -3,8 +3,6 @@
 The random worlds do not cover this, because generated routes never overlap.
 """
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Callable, Iterator
 from typing import Any

@@ -4,8 +4,6 @@ The worlds of the property tests are loaded into one API server, with stubs as m
 e2e/tests/explain/test_worlds.py --istiod-worlds 1000` tries more of them.
 """
 
-from __future__ import annotations
-
 import asyncio
 import time
 from collections import Counter

@@ -1,7 +1,5 @@
 """Requests through a real istiod and Envoy reach the backends that the routes name."""
 
-from __future__ import annotations
-
 import functools
 import json
 from collections.abc import Iterator

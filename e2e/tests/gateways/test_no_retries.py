@@ -4,8 +4,6 @@ Requests pass both gateways of Knative mode, and the model fails in each way tha
 or Envoy retry.
 """
 
-from __future__ import annotations
-
 import contextlib
 import http.client
 import socket

@@ -4,8 +4,6 @@ The controller cannot see when a gateway has applied a route, so the first Ready
 settle time, which must cover this delay. The figures are printed with the start times.
 """
 
-from __future__ import annotations
-
 import http.client
 import time
 from collections.abc import Callable

@@ -1,7 +1,5 @@
 """The built-in gateway loses no request when either side restarts, with real certificates."""
 
-from __future__ import annotations
-
 import contextlib
 import http.client
 import json

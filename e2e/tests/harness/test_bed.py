@@ -1,7 +1,5 @@
 """The test cluster provides what it promises, and cleans up after itself."""
 
-from __future__ import annotations
-
 import contextlib
 import json
 import subprocess

@@ -1,7 +1,5 @@
 """Simulated pods start, serve, fail, roll out and terminate as they do on a cluster."""
 
-from __future__ import annotations
-
 import asyncio
 import json
 from typing import Any

@@ -1,7 +1,5 @@
 """A real gateway and simulated pods reach each other through their Services."""
 
-from __future__ import annotations
-
 import functools
 
 from e2e import stub

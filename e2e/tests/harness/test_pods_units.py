@@ -1,7 +1,5 @@
 """Unit tests of the pod runtime's Services, DNS, environment and probes."""
 
-from __future__ import annotations
-
 import asyncio
 from typing import Any
 

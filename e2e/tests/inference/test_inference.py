@@ -4,8 +4,6 @@ The client is KServe's SDK, and the model is KServe's server in a pod. Nothing w
 after the first Ready, so the first request must succeed.
 """
 
-from __future__ import annotations
-
 import http.client
 import json
 from collections.abc import Callable, Iterator

@@ -1,7 +1,5 @@
 """KServe's model server in a pod answers KServe's clients. Both come from PyPI."""
 
-from __future__ import annotations
-
 import json
 import subprocess
 from pathlib import Path

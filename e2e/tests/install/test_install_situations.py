@@ -1,7 +1,5 @@
 """The other documented installations work on a cluster that has Istio."""
 
-from __future__ import annotations
-
 import json
 
 import pytest

@@ -1,7 +1,5 @@
 """Upgrading from the previous release and rolling back fails no request and restarts no model."""
 
-from __future__ import annotations
-
 import contextlib
 import json
 

@@ -4,8 +4,6 @@ Services, routes and the configuration change under faults for two minutes, or f
 INGRESSCTL_CHAOS_SECONDS. The result must equal that of a controller without faults.
 """
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 import json

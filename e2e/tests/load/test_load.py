@@ -5,8 +5,6 @@ be cut. e2e/load/rollout.py defines the steps. With INGRESSCTL_EVERY_WRITE, a se
 for a crash at each write, starting at INGRESSCTL_FIRST_WRITE.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 
 import pytest

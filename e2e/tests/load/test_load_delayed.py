@@ -1,7 +1,5 @@
 """A rollout under load while istiod takes five seconds for every push to its Envoy."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 import pytest

@@ -3,8 +3,6 @@
 Envoy outlives each controller, and the next one must resume from the cluster's state alone.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from dataclasses import replace
 from typing import Any

@@ -1,7 +1,5 @@
 """Field cases that run a graph's router as a process: under load, idle and at shutdown."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.cases import case_loader

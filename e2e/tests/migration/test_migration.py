@@ -1,7 +1,5 @@
 """Migrating a recorded KServe cluster and going back removes no served host without approval."""
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 import json

@@ -1,7 +1,5 @@
 """`canary` edits an InferenceService on a real API server, with access to one namespace."""
 
-from __future__ import annotations
-
 import json
 
 import yaml

@@ -1,6 +1,6 @@
 module ingressctl.dev/e2e/tools/knative
 
-go 1.26.0
+go 1.27.0
 
 require knative.dev/serving v0.48.1
 

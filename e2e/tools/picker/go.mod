@@ -1,6 +1,6 @@
 module ingressctl.dev/e2e/tools/picker
 
-go 1.26.7
+go 1.27.0
 
 require (
 	github.com/blang/semver/v4 v4.0.0 // indirect

@@ -1,7 +1,5 @@
 """Read the claims of a JWT by the rules of the gateway's token script, for `explain`."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Mapping
 from typing import Any

@@ -4,8 +4,6 @@ Envoy rejects a whole route table for one bad key, and then keeps serving the pr
 everything is validated here, and Envoy gets only the fields that were checked.
 """
 
-from __future__ import annotations
-
 import base64
 import re
 from collections.abc import Mapping
@@ -65,7 +63,7 @@ def parse_jwks(secret: Raw) -> str:
         raise CredentialsError(f"it has no entry {JWKS_ENTRY}")
     try:
         keys = orjson.loads(text)["keys"] if len(text) <= MAX_JWKS_BYTES else None
-    except (ValueError, LookupError, TypeError):
+    except ValueError, LookupError, TypeError:
         keys = None
     if not (isinstance(keys, list) and all(isinstance(key, dict) for key in keys)):
         raise CredentialsError(
@@ -95,7 +93,7 @@ def _read_entries(secret: Raw) -> dict[str, bytes]:
         entries.update((name, text.encode()) for name, text in plain.items())
         if all(map(_ENTRY_NAME.fullmatch, entries)):
             return entries
-    except (ValueError, TypeError, AttributeError):
+    except ValueError, TypeError, AttributeError:
         pass
     raise CredentialsError("data must map valid names to Base64, and stringData to strings")
 
@@ -106,7 +104,7 @@ def _normalize_key(index: int, key: Mapping[str, Any]) -> dict[str, str]:
         optional = {name: key[name] for name in ("alg", "kid") if name in key}
         if key.get("alg", algorithms[0]) in algorithms and _KEY_ID.fullmatch(key.get("kid", "")):
             return {"kty": key["kty"], **fields, **optional}
-    except (ValueError, LookupError, TypeError):
+    except ValueError, LookupError, TypeError:
         pass
     raise CredentialsError(
         f"keys[{index}] in {JWKS_ENTRY} is not a valid RSA (2,048 to 8,192 bits), EC, Ed25519 or "

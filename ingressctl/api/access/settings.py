@@ -1,7 +1,5 @@
 """The annotations that require authentication and limit the request rate."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterator, Mapping
 from functools import lru_cache

@@ -1,7 +1,5 @@
 """Verify a JWT as the gateway does, for `explain`."""
 
-from __future__ import annotations
-
 import base64
 import hmac
 from collections.abc import Collection, Mapping
@@ -33,7 +31,7 @@ def select_issuer(token: str, issuers: Collection[str]) -> str:
     """Return the one of `issuers` that the token names, without verifying it. Raises TokenError."""
     try:
         issuer = orjson.loads(_decode(token.split(".")[1])).get("iss")
-    except (ValueError, IndexError, AttributeError):
+    except ValueError, IndexError, AttributeError:
         raise TokenError("the token is not a JWT") from None
     if not isinstance(issuer, str) or issuer not in issuers:
         raise TokenError(f"the token's issuer is not {' or '.join(issuers)}")
@@ -51,7 +49,7 @@ def verify(
         audience = claims.get("aud", ())
         named = {audience} if isinstance(audience, str) else set(audience)
         accepted = not set(map(_trim, audiences)).isdisjoint(map(_trim, named))
-    except (ValueError, TypeError, AttributeError):
+    except ValueError, TypeError, AttributeError:
         raise TokenError("the token is not a JWT") from None
     if claims.get("iss") != issuer:
         raise TokenError(f"the token's issuer is not {issuer}")

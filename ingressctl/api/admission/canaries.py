@@ -1,7 +1,5 @@
 """Validation of spec.canary, in the same order as KServe."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from ingressctl.api.admission import containers, implementations, names

@@ -1,7 +1,5 @@
 """Validation of containers: the serving container and forbidden environment variables."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from ingressctl.api.admission import implementations, storage

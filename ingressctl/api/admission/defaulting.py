@@ -5,8 +5,6 @@ is idempotent, with one exception inherited from KServe: under `--compat kserve`
 overwrite each other on successive passes.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

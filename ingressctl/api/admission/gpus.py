@@ -1,7 +1,5 @@
 """GPU resource types allowed in a multi-node predictor."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Mapping
 
@@ -25,7 +23,7 @@ def _parse_custom_types(annotations: Mapping[str, str]) -> frozenset[str]:
     """Return the GPU types listed in the annotation. Ignore anything but a JSON list."""
     try:
         added = json.loads(annotations.get(ANNOTATION, "[]"))
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         return frozenset()
     if not isinstance(added, list):
         return frozenset()

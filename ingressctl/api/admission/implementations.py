@@ -3,8 +3,6 @@
 A valid component has exactly one implementation after defaulting.
 """
 
-from __future__ import annotations
-
 from typing import Final
 
 from ingressctl.api.kserve.inferenceservices import FRAMEWORKS

@@ -1,7 +1,5 @@
 """Deployment mode resolution for admission."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from ingressctl.api.kserve.config import configmaps

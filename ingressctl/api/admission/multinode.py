@@ -1,7 +1,5 @@
 """Validation of multi-node predictors, which are those with a workerSpec."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 
 from ingressctl.api.admission import gpus

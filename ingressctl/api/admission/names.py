@@ -1,7 +1,5 @@
 """Validation of service, predictor and canary names."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator
 

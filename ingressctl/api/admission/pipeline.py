@@ -1,7 +1,5 @@
 """The full admission sequence: apply defaults, then validate."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from itertools import islice
 

@@ -5,8 +5,6 @@ user did set, so its default limit can be lower than the user's request, and the
 rejects the Deployment.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

@@ -4,8 +4,6 @@ Priorities are compared across runtimes of the same kind and namespace, so that 
 never depends on age alone. Disabled runtimes are not validated.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 
 from ingressctl.api.admission import containers, gpus, multinode, schema

@@ -1,7 +1,5 @@
 """Validation of replicas, concurrency, autoscaler class and scaling metrics."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from ingressctl.api.admission import modes

@@ -3,11 +3,9 @@
 The other rules run only on objects that pass, so they can rely on field types.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterable
-from typing import Any, TypeVar
+from typing import Any
 
 from pydantic import BaseModel, ValidationError
 from pydantic_core import ErrorDetails
@@ -17,8 +15,6 @@ from ingressctl.api.formats.messages import pydantic_errors, type_advice
 from ingressctl.api.kserve.inferenceservices import FRAMEWORKS
 from ingressctl.api.refs import Raw
 from ingressctl.api.refusals import FieldError, take_errors
-
-M = TypeVar("M", bound=BaseModel)
 
 _EXPECTED_TYPES = {
     "string_type": "string",
@@ -36,7 +32,7 @@ _SCALAR_ADVICE = {
 }
 
 
-def parse(model: type[M], obj: Raw) -> tuple[M | None, tuple[FieldError, ...]]:
+def parse[M: BaseModel](model: type[M], obj: Raw) -> tuple[M | None, tuple[FieldError, ...]]:
     """Return the parsed object, or None and all schema errors."""
     try:
         return model.model_validate(obj), ()

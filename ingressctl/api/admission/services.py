@@ -1,7 +1,5 @@
 """Validation of an InferenceService and its components."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping
 
 from ingressctl.api.admission import (

@@ -1,7 +1,5 @@
 """Refuse an object that exceeds the size limits."""
 
-from __future__ import annotations
-
 from ingressctl.api import limits
 from ingressctl.api.refs import Raw
 from ingressctl.api.refusals import FieldError

@@ -1,7 +1,5 @@
 """Validation of storageUris and their mount paths."""
 
-from __future__ import annotations
-
 import posixpath
 from collections.abc import Iterator, Sequence
 

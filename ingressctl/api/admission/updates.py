@@ -1,7 +1,5 @@
 """Validation of InferenceService updates: mode changes and predictor renames."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator
 

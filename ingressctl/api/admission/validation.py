@@ -4,8 +4,6 @@ Rules run in KServe's order, but all errors are returned instead of only the fir
 come first and suppress the other rules. Invalid input never raises.
 """
 
-from __future__ import annotations
-
 import functools
 import itertools
 from collections.abc import Iterable, Iterator, Mapping

@@ -1,7 +1,5 @@
 """The labels and annotations of other tools that only describe an object."""
 
-from __future__ import annotations
-
 import re
 
 KEYS = re.compile(

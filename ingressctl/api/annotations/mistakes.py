@@ -1,7 +1,5 @@
 """Find the annotations that have no effect because they are misspelled or misplaced."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from typing import Any, NamedTuple
 

@@ -4,8 +4,6 @@ To add one, define its key and parser beside the feature, list it in `ANNOTATION
 ``make docs``. A rule that involves several annotations or the spec stays with the feature.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from functools import partial
 from typing import Literal

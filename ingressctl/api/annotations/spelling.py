@@ -1,7 +1,5 @@
 """Find the annotation that a misspelled label or annotation key was meant to be."""
 
-from __future__ import annotations
-
 import re
 from difflib import SequenceMatcher
 from functools import lru_cache

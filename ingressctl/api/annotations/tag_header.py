@@ -1,7 +1,5 @@
 """Read which request header selects a service's tags."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from ingressctl.api.annotations import keys

@@ -4,8 +4,6 @@ Both projects ignore a key that they do not know. They also have keys that ingre
 and add more with each release, so a key counts as misspelled only if it is very close to one here.
 """
 
-from __future__ import annotations
-
 import re
 from functools import lru_cache
 

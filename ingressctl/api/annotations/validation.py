@@ -1,7 +1,5 @@
 """Validate the values of the annotations that apply to an object."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 
 from ingressctl.api.admission import FieldError

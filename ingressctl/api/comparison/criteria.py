@@ -1,7 +1,5 @@
 """The limits and tolerances of a comparison, which come from flags or from a rollout plan."""
 
-from __future__ import annotations
-
 import math
 import re
 from decimal import Decimal

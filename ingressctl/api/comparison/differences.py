@@ -4,8 +4,6 @@ A response can have millions of numbers. The `Outcome` is a summary of them, so 
 to pass from the process that computes it to the one that adds it up.
 """
 
-from __future__ import annotations
-
 import json
 import math
 import re

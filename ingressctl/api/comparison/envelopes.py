@@ -5,8 +5,6 @@ JSON or CSV with the body in Base64 (``pkg/logger`` in KServe). OpenAI's batch f
 for each request, with its URL.
 """
 
-from __future__ import annotations
-
 import base64
 import json
 from collections.abc import Mapping

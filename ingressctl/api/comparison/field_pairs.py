@@ -1,7 +1,5 @@
 """Walk through two responses together, and yield each pair of values with the rules for it."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Iterator

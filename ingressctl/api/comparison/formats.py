@@ -1,7 +1,5 @@
 """Recognize the format of a response, which determines its envelope and its rows."""
 
-from __future__ import annotations
-
 from typing import Any, NamedTuple
 
 from ingressctl.api.formats.mappings import get_list, get_text, list_items

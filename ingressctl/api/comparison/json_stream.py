@@ -3,8 +3,6 @@
 The values may be on a line each, indented, concatenated, or the elements of top-level arrays.
 """
 
-from __future__ import annotations
-
 import codecs
 import json
 import re
@@ -87,7 +85,7 @@ class JsonStream:
                     if self._read_more():
                         continue
                 raise self._describe_syntax_error(error) from None
-            except (ValueError, RecursionError):
+            except ValueError, RecursionError:
                 cause = "the request is nested too deeply, or has a number that is too long"
                 raise RequestError(cause, "remove it", self._line) from None
 

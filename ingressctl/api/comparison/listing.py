@@ -1,7 +1,5 @@
 """Write differences with their values, for a user who may see the bodies."""
 
-from __future__ import annotations
-
 import json
 import math
 import re

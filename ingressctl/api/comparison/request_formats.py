@@ -1,7 +1,5 @@
 """Recognize the API of a request, which determines its path, and V2's binary tensors."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Mapping
 from typing import Any

@@ -1,7 +1,5 @@
 """Read and validate the requests of a comparison, one at a time."""
 
-from __future__ import annotations
-
 import base64
 import csv
 import io
@@ -142,7 +140,7 @@ def parse_config_map(
 def _decode_value(text: Any, *, is_base64: bool) -> bytes:
     try:
         return base64.b64decode(text) if is_base64 else str.encode(text)
-    except (TypeError, ValueError):
+    except TypeError, ValueError:
         expected = "base64" if is_base64 else "text"
         raise RequestError(f"the value is not {expected}", "create the ConfigMap again") from None
 
@@ -239,7 +237,7 @@ def _read_request(item: Item, allows_streams: bool) -> Request | None:
                 return None
             payload = wrapped
             body, json_bytes = request_formats.decode(payload.content)
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         raise RequestError("the recorded body is not JSON", "remove it", item.line) from None
     if not isinstance(body, dict):
         raise RequestError("the request is not a JSON object", FORMATS, item.line)

@@ -1,7 +1,5 @@
 """Decode what a version returned: JSON, a V2 response with binary tensors, or text."""
 
-from __future__ import annotations
-
 import json
 import re
 import struct
@@ -86,7 +84,7 @@ def _decode_content(response: Response) -> Any:
         body = json.loads(content[:length])
         if length < len(content):
             _read_binary_outputs(body, content[length:])
-    except (ValueError, RecursionError, LookupError, TypeError, struct.error):
+    except ValueError, RecursionError, LookupError, TypeError, struct.error:
         return content.decode(errors="backslashreplace")
     return body
 

@@ -1,7 +1,5 @@
 """Add up the results of a comparison in constant memory."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Sequence
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """Recognize a retrained model, whose responses differ only in numbers, and find its tolerance."""
 
-from __future__ import annotations
-
 import copy
 import json
 import sys

@@ -5,8 +5,6 @@ gone either way. The canary passes only if it meets its limits with all of those
 is rejected only if it misses a limit with all of them in its favor.
 """
 
-from __future__ import annotations
-
 from enum import Enum, auto
 from fractions import Fraction
 from http import HTTPStatus

@@ -1,7 +1,5 @@
 """Parsers for the values of simple annotations. Each raises InvalidValueError."""
 
-from __future__ import annotations
-
 import re
 
 _NAME = r"[A-Za-z0-9][A-Za-z0-9_-]{0,62}"

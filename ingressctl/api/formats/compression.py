@@ -1,7 +1,5 @@
 """Store data in an annotation: compressed with zlib and encoded in Base64."""
 
-from __future__ import annotations
-
 import base64
 import zlib
 
@@ -17,5 +15,5 @@ def decompress(text: str) -> bytes:
     """Return the first `MAX_BYTES` of the data, or b"" if the text is invalid."""
     try:
         return zlib.decompressobj().decompress(base64.b64decode(text), MAX_BYTES)
-    except (ValueError, zlib.error):
+    except ValueError, zlib.error:
         return b""

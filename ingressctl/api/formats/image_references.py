@@ -1,7 +1,5 @@
 """Container image references, such as ``ghcr.io/acme/model:v2``."""
 
-from __future__ import annotations
-
 import re
 from typing import NamedTuple
 

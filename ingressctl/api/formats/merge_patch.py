@@ -1,7 +1,5 @@
 """Build and apply JSON merge patches (RFC 7386)."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Substitute ``${NAME}`` placeholders into the string literals of a PromQL query."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 

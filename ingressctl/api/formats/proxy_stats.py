@@ -3,8 +3,6 @@
 These are the series that `request_metrics` selects, and they have the same meaning.
 """
 
-from __future__ import annotations
-
 import math
 import re
 from collections import defaultdict

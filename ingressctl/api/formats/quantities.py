@@ -1,7 +1,5 @@
 """Kubernetes quantities such as ``500m`` or ``2Gi``."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from decimal import ROUND_UP, Decimal

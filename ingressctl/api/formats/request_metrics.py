@@ -3,8 +3,6 @@
 Built-in rollout gates and `canary status` share these queries, so they judge the same numbers.
 """
 
-from __future__ import annotations
-
 import json
 import math
 import re

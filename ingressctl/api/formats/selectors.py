@@ -1,7 +1,5 @@
 """Label selectors, as objects or in kubectl syntax: `a=b,c!=d,e,!f,g in (x,y),h notin (z)`."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from typing import Literal

@@ -1,7 +1,5 @@
 """Timestamps in the format of Kubernetes' `metav1.Time`."""
 
-from __future__ import annotations
-
 from datetime import datetime
 
 

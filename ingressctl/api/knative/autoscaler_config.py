@@ -1,7 +1,5 @@
 """Parse and validate Knative's config-autoscaler. Error messages match Knative's."""
 
-from __future__ import annotations
-
 import math
 from collections.abc import Callable, Iterator, Mapping
 from dataclasses import fields
@@ -20,7 +18,7 @@ MIN_TARGET = 0.01
 MIN_WINDOW_SECONDS = 6
 MAX_WINDOW_SECONDS = 3600
 
-Seconds = float
+type Seconds = float
 
 
 class AutoscalerConfig(Record):
@@ -54,12 +52,12 @@ class AutoscalerConfig(Record):
         return percentage / 100 if percentage > 1 else percentage
 
 
-_PARSERS: Mapping[str, Callable[[str], object]] = {
-    "str": str,
-    "bool": go_values.parse_bool,
-    "int": go_values.parse_int,
-    "float": go_values.parse_float,
-    "Seconds": go_values.parse_duration,
+_PARSERS: Mapping[object, Callable[[str], object]] = {
+    str: str,
+    bool: go_values.parse_bool,
+    int: go_values.parse_int,
+    float: go_values.parse_float,
+    Seconds: go_values.parse_duration,
 }
 """The parser for each type of field."""
 
@@ -83,7 +81,7 @@ def _parse_fields(data: Mapping[str, object]) -> Iterator[tuple[str, Any]]:
         if key not in data:
             continue
         try:
-            value = _PARSERS[str(field.type)](str(data[key]))
+            value = _PARSERS[field.type](str(data[key]))
         except ValueError as error:
             raise ConfigError(f'failed to parse data: failed to parse "{key}": {error}') from None
         if not isinstance(value, float) or math.isfinite(value):

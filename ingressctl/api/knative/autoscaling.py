@@ -1,11 +1,9 @@
 """Read and validate the autoscaling.knative.dev annotations. Error messages match Knative's."""
 
-from __future__ import annotations
-
 import math
 from collections.abc import Callable, Iterator, Mapping
 from functools import lru_cache
-from typing import NamedTuple, TypeVar
+from typing import NamedTuple
 
 from ingressctl.api.formats.go import go_values
 from ingressctl.api.knative.autoscaler_config import (
@@ -32,8 +30,6 @@ _PERCENTAGES = {
 }
 _RETENTION = "scale-to-zero-pod-retention-period"
 _MIN_SECONDS = {"window": MIN_WINDOW_SECONDS, "scale-down-delay": 0, _RETENTION: 0}
-
-Number = TypeVar("Number", int, float)
 
 
 class AnnotationViolation(NamedTuple):
@@ -80,7 +76,9 @@ class Annotations(Record):
         """Return a duration, or the default if it is absent or malformed."""
         return self._get_number(name, go_values.parse_duration, default)
 
-    def _get_number(self, name: str, parse: Callable[[str], Number], default: Number) -> Number:
+    def _get_number[Number: (int, float)](
+        self, name: str, parse: Callable[[str], Number], default: Number
+    ) -> Number:
         if not (text := self.get(name)):
             return default
         try:

@@ -1,7 +1,5 @@
 """Default and validate PodAutoscalers and Metrics."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from ingressctl.api.knative.admission import fields, metadata

@@ -1,7 +1,5 @@
 """Advice on the autoscaling.knative.dev annotations, to accompany Knative's terse messages."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 
 from ingressctl.api.formats.messages import spelling

@@ -1,7 +1,5 @@
 """Find the entries of Knative's ConfigMaps that are accepted but have no effect."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import fields
 

@@ -1,7 +1,5 @@
 """Parse single values of Knative's ConfigMaps. Every function raises ConfigKeyError."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from ingressctl.api.formats.go import go_values

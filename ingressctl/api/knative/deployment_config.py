@@ -1,7 +1,5 @@
 """Parse config-deployment, which configures the pods of every Revision."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 import yaml
@@ -96,6 +94,6 @@ def _parse_runtime_classes(text: str) -> dict[str, dict[str, str]]:
     try:
         classes = yaml.load(text, yaml.CBaseLoader) or {}
         return {name: dict((entry or {}).get("selector") or {}) for name, entry in classes.items()}
-    except (yaml.YAMLError, AttributeError, TypeError, ValueError):
+    except yaml.YAMLError, AttributeError, TypeError, ValueError:
         problem = "must map each RuntimeClass to a selector, as in 'kata: {selector: {a: b}}'"
         raise ConfigKeyError("runtime-class-name", problem) from None

@@ -1,7 +1,5 @@
 """The parser for config-gc, which limits how many unrouted revisions are kept."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from ingressctl.api.formats.go import go_values

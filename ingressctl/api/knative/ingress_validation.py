@@ -1,8 +1,6 @@
 """Validate a KIngress. Its CRD accepts specs that no gateway can serve, such as a rule without
 `http`, and Knative's webhook may not be installed."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator
 

@@ -3,8 +3,6 @@
 `parse` checks types only. `ingress_validation` decides whether the spec can be served.
 """
 
-from __future__ import annotations
-
 import hashlib
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any, Literal

@@ -4,8 +4,6 @@ Gateways are listed either in the YAML keys `external-gateways` and `local-gatew
 keys such as ``gateway.NAMESPACE.NAME``, whose value is the host of the gateway's Service.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass
 

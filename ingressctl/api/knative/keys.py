@@ -1,7 +1,5 @@
 """The labels and annotations that Knative Serving's objects carry."""
 
-from __future__ import annotations
-
 SERVICE = "serving.knative.dev/service"
 SERVICE_UID = "serving.knative.dev/serviceUID"
 CONFIGURATION = "serving.knative.dev/configuration"

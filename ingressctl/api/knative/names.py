@@ -1,7 +1,5 @@
 """Knative's rules for the names and metadata of child objects, and the short forms of hosts."""
 
-from __future__ import annotations
-
 import hashlib
 import re
 from collections.abc import Iterable, Mapping

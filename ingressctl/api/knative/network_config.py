@@ -4,11 +4,8 @@ Results are cached by content, because all services share the two ConfigMaps. Le
 of config-network are accepted, but kebab-case keys take precedence.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from functools import lru_cache
-from typing import TypeVar
 
 import yaml
 
@@ -64,7 +61,6 @@ KEYS = (
 )
 """The keys that Knative reads."""
 
-_T = TypeVar("_T")
 Pairs = tuple[tuple[str, str], ...]
 
 
@@ -139,7 +135,7 @@ def parse_network(data: Pairs) -> NetworkConfig:
     def is_enabled(key: str) -> bool:
         return values.get(key, "").lower() == "enabled"
 
-    def get(parse: Callable[[Mapping[str, str], str, _T], _T], key: str, default: _T) -> _T:
+    def get[T](parse: Callable[[Mapping[str, str], str, T], T], key: str, default: T) -> T:
         try:
             return parse(values, key, default)
         except ConfigKeyError:

@@ -1,7 +1,5 @@
 """Parse config-observability into the document that configures the queue-proxy."""
 
-from __future__ import annotations
-
 import math
 from collections.abc import Mapping
 

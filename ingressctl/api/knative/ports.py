@@ -1,7 +1,5 @@
 """The ports of the queue-proxy. The activator serves requests on the same ones."""
 
-from __future__ import annotations
-
 HTTP = 8012
 H2C = 8013
 HTTPS = 8112

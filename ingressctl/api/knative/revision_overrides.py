@@ -4,8 +4,6 @@ Each object records its own original values, so any later process can restore th
 rollout's state. No key here is copied to the pods, so an override restarts none.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 import msgspec

@@ -1,7 +1,5 @@
 """Parsers for config-defaults and config-features, which govern what a Revision may contain."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from ingressctl.api.formats import quantities

@@ -1,7 +1,5 @@
 """The comparison as a rollout gate: the requests that it accepts, and the result that it stores."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Sequence
 from itertools import islice

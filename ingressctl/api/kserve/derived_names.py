@@ -1,7 +1,5 @@
 """The names and label values derived from a service or graph that must fit in 63 characters."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """The evidence that a rollout's gates keep between checks."""
 
-from __future__ import annotations
-
 from datetime import datetime
 from typing import Annotated
 

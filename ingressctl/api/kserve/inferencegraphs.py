@@ -5,8 +5,6 @@ optional and are not serialized when unset. Admission uses the full model in
 `models/inferencegraphs.py`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from typing import Any, Literal
 

@@ -4,8 +4,6 @@ Only the fields that reconciliation needs are declared; the raw object stays ava
 uses the full model in `models/inferenceservices.py`, and a test keeps the two consistent.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Mapping
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Recognize KServe's own controller and its release."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from ingressctl.api.formats.mappings import get_mapping, get_text, list_items

@@ -1,7 +1,5 @@
 """Definitions for LLMInferenceServices that other packages share."""
 
-from __future__ import annotations
-
 GROUP_LABEL = "serving.kserve.io/routing-group"
 """Names the traffic group of a managed HTTPRoute."""
 

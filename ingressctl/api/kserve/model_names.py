@@ -1,7 +1,5 @@
 """Name the models and the image that a component's spec or a pod asks for."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from itertools import pairwise
 

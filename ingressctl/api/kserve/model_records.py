@@ -3,8 +3,6 @@
 A model is named by the hash in `Progress.model`. Each list ends with its most recent entry.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from functools import reduce
 
@@ -155,5 +153,5 @@ def parse(annotations: Mapping[str, object]) -> ModelRecord | None:
     try:
         text = rollout_migrations.migrate_record(str(annotations[MODELS_ANNOTATION]))
         return msgspec.json.decode(text, type=ModelRecord)
-    except (KeyError, ValueError, TypeError, RecursionError):
+    except KeyError, ValueError, TypeError, RecursionError:
         return None

@@ -5,8 +5,6 @@ other settings. So an edit is pending while a text that the spec sets for the po
 storageUri, is missing there.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 
 _REFORMATTED = frozenset({"resources", "sizeLimit", "divisor"})

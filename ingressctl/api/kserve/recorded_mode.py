@@ -1,7 +1,5 @@
 """Read the deployment mode that the status of a service or a graph records."""
 
-from __future__ import annotations
-
 from ingressctl.api.formats.mappings import get_text
 from ingressctl.api.kserve.config.configmaps import LEGACY_MODES
 

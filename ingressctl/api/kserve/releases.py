@@ -4,8 +4,6 @@ The reconcilers model KServe's development branch, and ask for each feature that
 To add a release, add its row to `_ADDED_FEATURES`, and move its features there from the last row.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from enum import Enum

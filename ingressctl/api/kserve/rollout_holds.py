@@ -4,8 +4,6 @@ An uninstall hands a service back to KServe with a hold. An installation can als
 stamp beside it, and replaces it with a pin. `Progress.is_unpinned` marks the progress of a hold.
 """
 
-from __future__ import annotations
-
 from ingressctl.api.formats.mappings import get_mapping, get_text, omit_keys
 from ingressctl.api.kserve import rollouts
 from ingressctl.api.kserve.inferenceservices import COMPONENTS

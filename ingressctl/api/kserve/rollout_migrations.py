@@ -5,8 +5,6 @@ recognize to the validation that follows. No other stored format has needed a co
 each has only gained fields with defaults. `tests/stored/` has the state that each release wrote.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from itertools import chain, repeat
 from typing import Any
@@ -87,7 +85,7 @@ def migrate_record(text: str) -> bytes:
     """
     record = msgspec.json.decode(text, type=_Json)
     suffixes, digests = (chain(_pop_list(record, key), repeat("")) for key in _ENDINGS)
-    endings = map(str.__add__, suffixes, digests)
+    endings = map(str.__add__, suffixes, digests, strict=False)
     record["accepted"] = [model + next(endings) for model in _pop_list(record, "accepted")]
     record["rejected"] = _pop_list(record, "rejected")
     for entry in record["rejected"]:

@@ -1,13 +1,11 @@
 """Parse and validate the YAML plan of a progressive rollout."""
 
-from __future__ import annotations
-
 import math
 import re
 from collections.abc import Callable, Hashable
 from datetime import timedelta
 from functools import lru_cache
-from typing import Annotated, Any, Literal, TypeVar
+from typing import Annotated, Any, Literal
 
 import msgspec
 import yaml
@@ -29,7 +27,6 @@ DEFAULT_OUTAGE_TIMEOUT = timedelta(minutes=45)
 MAX_COMPARISON_TIME, MAX_COMPARISON_CONCURRENCY = timedelta(hours=6), 4
 
 _Limit = Annotated[int, msgspec.Meta(ge=1)]
-_T = TypeVar("_T")
 
 
 class PlanError(InvalidValueError):
@@ -225,7 +222,7 @@ def _load_yaml(text: str) -> dict[str, Any]:
     except yaml.MarkedYAMLError as error:
         line = f"line {error.problem_mark.line + 1}" if error.problem_mark else ""
         raise PlanError(line, f"invalid YAML: {error.problem}", _EXAMPLE) from None
-    except (yaml.YAMLError, ValueError, OverflowError, RecursionError):
+    except yaml.YAMLError, ValueError, OverflowError, RecursionError:
         raise PlanError("", "invalid YAML", _EXAMPLE) from None
     if not isinstance(document, dict):
         raise PlanError("", "it is not a mapping", _EXAMPLE)
@@ -281,13 +278,13 @@ def _validate(plan: Plan) -> None:
 def parse_criteria(compare: Compare) -> criteria.Criteria:
     """Return the limits of a comparison. Raises PlanError, unless the plan has been validated."""
 
-    def read(field: str, text: str, parse_text: Callable[[str], _T]) -> _T:
+    def read[T](field: str, text: str, parse_text: Callable[[str], T]) -> T:
         try:
             return parse_text(text)
         except ValueError as error:
             raise PlanError(f"compare.{field}", f"invalid value {text!r}", str(error)) from None
 
-    def read_optional(field: str, text: str | None, parse_text: Callable[[str], _T]) -> _T | None:
+    def read_optional[T](field: str, text: str | None, parse_text: Callable[[str], T]) -> T | None:
         return None if text is None else read(field, text, parse_text)
 
     percent, ratio = criteria.parse_percent, criteria.parse_ratio

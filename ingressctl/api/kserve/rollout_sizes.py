@@ -1,7 +1,5 @@
 """The sizes that a rollout gives to its two versions, and what its progress stores about them."""
 
-from __future__ import annotations
-
 from datetime import datetime
 from typing import Annotated, NamedTuple
 

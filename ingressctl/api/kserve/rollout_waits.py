@@ -1,7 +1,5 @@
 """The reasons for which a rollout waits, and what each means for its clocks."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 from enum import Enum, StrEnum
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """The progress of a progressive rollout, which is stored in ``status.annotations``."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from datetime import datetime
 from functools import lru_cache
@@ -570,7 +568,7 @@ def _decode_progress(text: str) -> Progress | None:
     """
     try:
         return msgspec.json.decode(rollout_migrations.migrate_progress(text), type=Progress)
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         return None
 
 

@@ -3,8 +3,6 @@
 KServe puts the same labels on pods.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from ingressctl.api.kinds import INFERENCE_GRAPH, INFERENCE_SERVICE

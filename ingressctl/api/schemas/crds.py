@@ -5,8 +5,6 @@ inlined and null is removed. Components and containers preserve unknown fields, 
 any pod or container field.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from typing import Any
 

@@ -5,8 +5,6 @@ Pod specs and statuses preserve unknown fields, so objects stored under Knative'
 nothing. Merge keys and defaults match Knative's, so applying a manifest again changes no template.
 """
 
-from __future__ import annotations
-
 from ingressctl.api.schemas.crds import CrdDefinition, PrinterColumn, Schema
 
 _SERVING = "serving.knative.dev"

@@ -4,8 +4,6 @@ The levels at which admission already refuses unknown fields are open here, so t
 reported once.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from ingressctl.api.refs import Kind

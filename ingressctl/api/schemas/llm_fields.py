@@ -1,7 +1,5 @@
 """The known field names of LLMInferenceServices and their configs, in v1alpha1 and v1alpha2."""
 
-from __future__ import annotations
-
 from ingressctl.api.kinds import HTTP_ROUTE, INFERENCE_POOL
 from ingressctl.api.schemas import route_fields, unknown_fields
 from ingressctl.api.schemas.unknown_fields import POD_SPEC, build_tree

@@ -3,8 +3,6 @@
 Gateway API's experimental channel is included.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from ingressctl.api.kinds import HTTP_PROXY

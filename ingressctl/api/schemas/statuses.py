@@ -5,8 +5,6 @@ observed state anyway. Malformed fields are treated as absent, so that they cann
 reconciliation of this or any other object.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 from urllib.parse import urlsplit

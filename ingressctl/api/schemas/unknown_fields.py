@@ -5,8 +5,6 @@ admission models and from the inlined Kubernetes pod and container types. Fields
 pod fields are not checked.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping
 from itertools import islice

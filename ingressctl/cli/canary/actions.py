@@ -1,7 +1,5 @@
 """The help of each action of `canary`."""
 
-from __future__ import annotations
-
 from ingressctl.cli.help_format import Action
 
 _EDIT_FLAGS = ("--component", "--dry-run", "--output")

@@ -1,7 +1,5 @@
 """Validate, preview and save the edit of `canary set`, `promote` or `abort`."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 
 from ingressctl.api.kserve import inferenceservices, rollouts

@@ -1,7 +1,5 @@
 """Describe a rollout's comparison, and the command that shows the responses behind its counts."""
 
-from __future__ import annotations
-
 import shlex
 from collections.abc import Iterator
 

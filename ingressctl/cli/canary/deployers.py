@@ -1,7 +1,5 @@
 """Warn that Flux or Argo CD will undo a change made in the cluster, or will never undo it."""
 
-from __future__ import annotations
-
 import shlex
 from collections.abc import Iterator
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """Read the observed traffic for `canary status`, from the source that its flags select."""
 
-from __future__ import annotations
-
 import asyncio
 import math
 from collections.abc import Mapping

@@ -4,8 +4,6 @@ KServe deletes a canary as soon as the spec drops it. After a single edit, the o
 therefore get the canary's share until the predictor's new pods are ready.
 """
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable
 from typing import NoReturn

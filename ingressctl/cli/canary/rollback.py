@@ -1,7 +1,5 @@
 """Record the abort of a rollout, and wait until the routes show that it has lost its traffic."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 import typer

@@ -1,7 +1,5 @@
 """Print the traffic split of a service, once or whenever it changes."""
 
-from __future__ import annotations
-
 import gc
 import math
 import queue

@@ -1,7 +1,5 @@
 """Format the result of `canary status` as text or JSON."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 from typing import Any

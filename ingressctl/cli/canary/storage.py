@@ -1,7 +1,5 @@
 """Save an edited service to its file or to the cluster."""
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 import errno

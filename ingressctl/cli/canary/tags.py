@@ -1,7 +1,5 @@
 """Print the requests that select a service's tags, and why a tag is missing."""
 
-from __future__ import annotations
-
 from ingressctl.api.kserve.inferenceservices import PREVIOUS_TAG, TAG_ANNOTATION
 from ingressctl.api.refs import annotations_of
 from ingressctl.cli.canary.target import UP_ADDRESS, Target

@@ -1,7 +1,5 @@
 """Load and describe the service that `ingressctl canary` works on."""
 
-from __future__ import annotations
-
 from ingressctl.api.formats.mappings import get_mapping, get_text
 from ingressctl.api.kserve import inferenceservices
 from ingressctl.api.records import Record, replace

@@ -1,7 +1,5 @@
 """Predict how admission and the controller respond to an edited service."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping
 
 import msgspec

@@ -1,7 +1,5 @@
 """``ingressctl canary``: show and change the traffic split of a service."""
 
-from __future__ import annotations
-
 import shlex
 from collections.abc import Callable
 from dataclasses import dataclass

@@ -6,8 +6,6 @@ Both sides use `_run_checks`. The *base* is what ``--against`` names, and the *o
 with the input files applied. The objects that the files do not touch are simulated and checked too.
 """
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Iterator, Mapping
 from typing import Annotated, Any, NamedTuple

@@ -1,7 +1,5 @@
 """``ingressctl completion``: shell completion scripts and kubectl plugin completion."""
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Iterator, Sequence
 from typing import Annotated, Any, Literal

@@ -1,7 +1,5 @@
 """``ingressctl describe``: show an object's readiness, root cause and owner chain."""
 
-from __future__ import annotations
-
 from typing import Annotated, Any, Literal
 
 from ingressctl.api.records import replace

@@ -1,7 +1,5 @@
 """``ingressctl example``: write an example into an empty folder."""
 
-from __future__ import annotations
-
 import shlex
 from collections.abc import Mapping
 from pathlib import Path

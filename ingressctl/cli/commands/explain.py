@@ -1,7 +1,5 @@
 """``ingressctl explain``: show where a request would be routed, or what a finding means."""
 
-from __future__ import annotations
-
 from typing import Annotated, Literal
 
 import typer

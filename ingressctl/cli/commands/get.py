@@ -1,7 +1,5 @@
 """``ingressctl get``: list routes or the objects of a kind."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping
 from contextlib import suppress
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """``ingressctl graph``: draw an InferenceGraph's steps or an ownership tree."""
 
-from __future__ import annotations
-
 import sys
 from contextlib import suppress
 from typing import Annotated, Literal

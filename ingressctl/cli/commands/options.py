@@ -1,7 +1,5 @@
 """``ingressctl options``: list the flags that commands share."""
 
-from __future__ import annotations
-
 import sys
 
 import typer

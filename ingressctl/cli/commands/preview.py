@@ -1,7 +1,5 @@
 """``ingressctl preview``: show what applying manifests would change."""
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Callable, Iterable, Iterator
 from typing import Annotated

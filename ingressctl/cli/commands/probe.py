@@ -1,7 +1,5 @@
 """``ingressctl probe``: ask the gateways, and compare their responses with the routes."""
 
-from __future__ import annotations
-
 import asyncio
 import gc
 import math

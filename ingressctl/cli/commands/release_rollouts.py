@@ -1,7 +1,5 @@
 """``ingressctl release-rollouts``: hand the traffic of services with a plan back to KServe."""
 
-from __future__ import annotations
-
 import asyncio
 from dataclasses import dataclass, field
 from typing import Annotated

@@ -1,7 +1,5 @@
 """``ingressctl render``: print generated routing objects or compare two providers."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from itertools import chain
 from typing import Annotated, Literal

@@ -1,7 +1,5 @@
 """``ingressctl up``: serve the routes in manifests with a local Envoy."""
 
-from __future__ import annotations
-
 import asyncio
 import gc
 import signal

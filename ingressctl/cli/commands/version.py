@@ -1,7 +1,5 @@
 """``ingressctl version``: print the version or the differences from KServe."""
 
-from __future__ import annotations
-
 import textwrap
 from collections.abc import Iterator
 from typing import Annotated, Any, Literal

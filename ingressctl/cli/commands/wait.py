@@ -1,7 +1,5 @@
 """``ingressctl wait``: wait for a condition, stopping early on a terminal failure."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable
 from typing import Annotated

@@ -4,8 +4,6 @@ The token is a hash of the findings and of both versions of whatever they can de
 cover file names, commits or unrelated objects, so it survives a rebase.
 """
 
-from __future__ import annotations
-
 import hashlib
 import os.path
 import re

@@ -1,7 +1,5 @@
 """Keep an error from resting on a deployment mode that unread parts of a repository may set."""
 
-from __future__ import annotations
-
 import re
 
 from ingressctl.api.formats.merge_patch import apply_merge_patch

@@ -1,7 +1,5 @@
 """Keep only the findings that a change caused, and attach them to the files that it touches."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 
 from ingressctl.api.records import replace

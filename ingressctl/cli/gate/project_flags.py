@@ -1,7 +1,5 @@
 """Fill in the flags of `check` and `preview` from the project file."""
 
-from __future__ import annotations
-
 import os.path
 from contextlib import suppress
 from pathlib import Path

@@ -3,8 +3,6 @@
 A webhook never sees the token, and its refusal would stop every later sync of the repository.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from ingressctl.cli.inputs.command_context import CommandContext

@@ -1,7 +1,5 @@
 """Apply the author's token to the results of all environments, and print them."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import Literal
 

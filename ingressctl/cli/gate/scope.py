@@ -1,7 +1,5 @@
 """Leave out the findings that are not about the user's models, where nothing is compared."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from pathlib import PurePath
 

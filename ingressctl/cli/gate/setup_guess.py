@@ -1,7 +1,5 @@
 """Keep a check from passing only because it has guessed the set-up."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator
 
 from ingressctl.api.refs import Ref

@@ -1,7 +1,5 @@
 """State what a prediction assumes about a cluster that the input does not fully describe."""
 
-from __future__ import annotations
-
 from contextlib import suppress
 
 from ingressctl.api.formats.messages.spelling import format_list

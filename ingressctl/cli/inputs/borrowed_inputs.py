@@ -5,8 +5,6 @@ of the model run. Without it, the baseline would get KServe's defaults, and ever
 move. A Git commit borrows nothing, because it is read from the same paths as the input.
 """
 
-from __future__ import annotations
-
 import os.path
 from collections.abc import Sequence
 from pathlib import PurePath

@@ -1,7 +1,5 @@
 """Print the notices about a repository that concern a change, and only count the others."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from ingressctl.api.records import replace

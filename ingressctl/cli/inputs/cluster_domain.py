@@ -1,7 +1,5 @@
 """Find the cluster's DNS domain, from inside a pod or from the cluster's objects."""
 
-from __future__ import annotations
-
 import os
 import re
 from collections import Counter

@@ -1,7 +1,5 @@
 """Keep a command's snapshot current by watching one object's namespace."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from ingressctl.api.refs import Ref, ref_of

@@ -3,8 +3,6 @@
 Every invalid flag or input is raised as a CommandError.
 """
 
-from __future__ import annotations
-
 import copy
 import os
 from collections.abc import Callable, Generator, Iterable, Mapping
@@ -191,7 +189,7 @@ def build_each(
     on_unchanged: Callable[[str], None] | None = None,
     compares: bool = True,
     command: str = "",
-) -> Generator[CommandContext, None, None]:
+) -> Generator[CommandContext]:
     """Yield a context like that of `build` for each environment, or each release of a cluster.
 
     With `may_skip`, yield none if the change from a commit cannot affect routing. The set-up line

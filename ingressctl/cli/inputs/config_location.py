@@ -1,7 +1,5 @@
 """Find KServe's ConfigMap in manifests, which distributions put in different namespaces."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable
 
 from ingressctl.api.kserve import kserve_controller

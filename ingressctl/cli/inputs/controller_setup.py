@@ -4,11 +4,9 @@ Each source of settings is a `Layer` of flag values. The command line overrides 
 which overrides what the cluster shows, which overrides the defaults.
 """
 
-from __future__ import annotations
-
 from collections.abc import Container, Iterator, Mapping
 from dataclasses import fields
-from typing import Any, TypeVar
+from typing import Any
 
 from ingressctl.api.kserve import releases
 from ingressctl.api.records import Record, replace
@@ -22,8 +20,6 @@ from ingressctl.core.settings import Settings
 from ingressctl.plan.installation import kserve_release
 from ingressctl.plan.installation.kserve_release import FoundRelease
 from ingressctl.plan.installation.setup_detection import Evidence
-
-G = TypeVar("G", options.SimulationFlags, options.ProviderFlags)
 
 _FLAGS = "the flags"
 _FLAGS_BY_SETUP = {
@@ -234,7 +230,9 @@ def _expand_setup(layer: Layer) -> dict[str, Any]:
     return {**layer.values, **flags}
 
 
-def _fill(group: G, values: Mapping[str, Any]) -> G:
+def _fill[G: (options.SimulationFlags, options.ProviderFlags)](
+    group: G, values: Mapping[str, Any]
+) -> G:
     names = {item.name for item in fields(group)}
     return replace(group, **{name: value for name, value in values.items() if name in names})
 

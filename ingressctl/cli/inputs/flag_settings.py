@@ -1,7 +1,5 @@
 """Convert the flags that describe a controller to its settings and providers."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Mapping
 from pathlib import Path

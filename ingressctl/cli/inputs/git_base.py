@@ -1,7 +1,5 @@
 """Read the input paths twice for ``--against git:REF``: at that commit, and as they are now."""
 
-from __future__ import annotations
-
 import os
 import tempfile
 from collections.abc import Iterator

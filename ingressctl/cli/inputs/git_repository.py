@@ -1,7 +1,5 @@
 """Read files from a commit without touching the work tree or the index."""
 
-from __future__ import annotations
-
 import io
 import os
 import subprocess

@@ -3,8 +3,6 @@
 The webhook admits such a return from the history in the cluster, which files do not have.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from ingressctl.api.kserve import inferenceservices, rollouts

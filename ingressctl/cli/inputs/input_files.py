@@ -1,7 +1,5 @@
 """Read a command's files and those of its baseline, and select an environment in both."""
 
-from __future__ import annotations
-
 import os.path
 from collections.abc import Callable, Iterator
 

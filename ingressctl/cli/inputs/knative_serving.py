@@ -1,7 +1,5 @@
 """Decide whether a command simulates Knative Serving, and read the objects that this needs."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 
 from ingressctl.api.knative import ingresses, network_config

@@ -1,7 +1,5 @@
 """The objects that were read from the input, and the messages about it."""
 
-from __future__ import annotations
-
 import os.path
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from dataclasses import dataclass, field

@@ -4,8 +4,6 @@ Every input has a size limit, and the errors of all inputs are reported together
 devices and symlink loops are rejected because reading them might never finish.
 """
 
-from __future__ import annotations
-
 import os.path
 import shlex
 import stat

@@ -3,8 +3,6 @@
 Other ConfigMaps of a tenant are not compared, but an edit of these bypasses the plan.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from ingressctl.api import pod_references

@@ -25,8 +25,6 @@ file, which describes the baseline, and last the baseline's own evidence. `list_
 the simulation of the baseline the settings that the transitions have changed.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

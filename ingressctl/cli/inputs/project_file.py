@@ -1,7 +1,5 @@
 """Parse ``.ingressctl.yaml``, which holds the flags that every command in a repository needs."""
 
-from __future__ import annotations
-
 import os.path
 from collections.abc import Iterator, Mapping
 from typing import Any, NamedTuple

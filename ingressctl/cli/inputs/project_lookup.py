@@ -4,8 +4,6 @@ With a baseline of files, the baseline's version applies, so that a change canno
 check. For the same reason, a commit can set the key `against` only once it is merged.
 """
 
-from __future__ import annotations
-
 import os.path
 from pathlib import Path, PurePosixPath
 

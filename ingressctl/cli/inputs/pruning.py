@@ -1,7 +1,5 @@
 """Handle the objects that the baseline has and the input lacks."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Annotated
 

@@ -1,7 +1,5 @@
 """Choose the releases that a command covers, on a cluster that is divided among several."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from ingressctl.api.refs import ref_of

@@ -1,7 +1,5 @@
 """Read from a cluster the ConfigMaps of requests that rollout plans name."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from ingressctl.api.kserve import rollouts

@@ -1,7 +1,5 @@
 """Read the Secrets that gateways, routes and access policies refer to, and no other Secrets."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 
 from ingressctl.api import dns

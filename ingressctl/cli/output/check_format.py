@@ -1,7 +1,5 @@
 """Format the result of ``ingressctl check`` as text, JSON or GitHub's annotations."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Format the result of `describe` as text or JSON."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from datetime import datetime
 from typing import Any, NamedTuple

@@ -1,7 +1,5 @@
 """Format the ways in which a service can be reached from outside the cluster."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Condense findings for a reader, who needs each problem and each fix only once."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from ingressctl.api.records import replace

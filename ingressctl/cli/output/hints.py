@@ -4,8 +4,6 @@ Findings and errors are worded without knowing the command line. Typed as worded
 would read the default cluster instead of the user's files or context.
 """
 
-from __future__ import annotations
-
 import re
 import shlex
 

@@ -8,8 +8,6 @@ Braces hold a path, a quoted string, ``range`` or ``end``; other text is copied.
 produces no output. Multiple results of one path are separated by spaces.
 """
 
-from __future__ import annotations
-
 import json
 import operator
 import re

@@ -1,7 +1,5 @@
 """Fit text to the width of a terminal."""
 
-from __future__ import annotations
-
 import shutil
 import textwrap
 from collections.abc import Sequence

@@ -1,7 +1,5 @@
 """Quote input text for GitHub Markdown, so that it cannot become markup or a mention."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 

@@ -1,7 +1,5 @@
 """Format a preview as a route diff, a unified diff, a summary or a pull request comment."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator
 
 from ingressctl.cli.output import layout, markdown, traffic_format, verdict

@@ -1,7 +1,5 @@
 """The table columns of `ingressctl get`, which match each CRD's printer columns."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from datetime import UTC, datetime
 from typing import Any

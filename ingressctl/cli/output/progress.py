@@ -1,24 +1,20 @@
 """Show the current step of a slow command on a terminal."""
 
-from __future__ import annotations
-
 import os
 import sys
 import threading
 import time
 from collections.abc import Iterable, Iterator
 from contextlib import ExitStack
-from typing import TypeVar
 
 DELAY_SECONDS = 1.5
 BAR_WIDTH = 20
 
-T = TypeVar("T")
 _active: list[Progress] = []
 """The open displays. Only the outermost is shown."""
 
 
-def track(step: str, items: Iterable[T], total: int) -> Iterator[T]:
+def track[T](step: str, items: Iterable[T], total: int) -> Iterator[T]:
     """Yield the items, and show how many are done as a bar in the open display, if any."""
     display = _active[0] if _active else Progress("", quiet=True)
     previous = display.step

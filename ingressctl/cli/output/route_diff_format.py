@@ -1,7 +1,5 @@
 """Format a preview for people: what happens to each service's requests, then to its objects."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence

@@ -3,8 +3,6 @@
 It has only what the user has not stated, and what decides the answer. --show-all adds the rest.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from itertools import filterfalse
 

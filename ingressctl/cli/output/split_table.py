@@ -1,7 +1,5 @@
 """The table of a traffic split, which `describe` and `canary status` print."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Sequence
 from types import MappingProxyType
 

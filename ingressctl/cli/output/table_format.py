@@ -1,7 +1,5 @@
 """Print kubectl-style tables and the other `-o` formats of `get`."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from typing import Any
 

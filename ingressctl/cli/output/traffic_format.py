@@ -1,7 +1,5 @@
 """Format the traffic report as text or JSON."""
 
-from __future__ import annotations
-
 import math
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Any

@@ -1,7 +1,5 @@
 """Word a preview's conclusion. It says that nothing changes only if everything was evaluated."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 
 from ingressctl.core import finding_facts

@@ -1,7 +1,5 @@
 """Build the route tables for real requests, and check --gateway against them."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import NamedTuple
 

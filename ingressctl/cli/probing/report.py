@@ -1,7 +1,5 @@
 """Format the results of `probe` as a table or as JSON."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Iterator, Sequence
 from typing import Any

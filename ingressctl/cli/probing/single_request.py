@@ -1,7 +1,5 @@
 """Send the request of `explain --send` once, and put its response beside the prediction."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from http import HTTPStatus
 from typing import Any

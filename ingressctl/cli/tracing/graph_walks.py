@@ -1,7 +1,5 @@
 """``ingressctl explain -d``: run a request through an InferenceGraph with stub steps."""
 
-from __future__ import annotations
-
 import json
 import random
 import re

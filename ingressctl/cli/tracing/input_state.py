@@ -1,7 +1,5 @@
 """Reconcile the inputs that matter to a request, and set aside the errors of the others."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping
 

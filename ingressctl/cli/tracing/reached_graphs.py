@@ -1,7 +1,5 @@
 """Check and run the InferenceGraphs that a traced request reaches."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Mapping
 from functools import cache
 from typing import NamedTuple

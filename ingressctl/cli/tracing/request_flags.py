@@ -1,7 +1,5 @@
 """The flags that describe the request to trace."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass, field
 from typing import Annotated

@@ -1,7 +1,5 @@
 """Trace a request, including the choice of a model by its body, and add the hints."""
 
-from __future__ import annotations
-
 import json
 from contextlib import suppress
 

@@ -1,12 +1,9 @@
 """Watch the objects that the activator needs, and keep only the few fields that it uses."""
 
-from __future__ import annotations
-
 import asyncio
 import logging
 from collections.abc import Callable, Sequence
 from functools import partial
-from typing import Generic, TypeVar
 
 from ingressctl.api.knative import keys
 from ingressctl.api.refs import Raw, Ref, labels_of, ref_of
@@ -25,8 +22,6 @@ from ingressctl.extensions.serving.activator.state import (
     RevisionState,
 )
 
-T = TypeVar("T")
-
 _CONFIG_MAP = Resource("", "ConfigMap", "configmaps", ("v1",))
 _NETWORK_CONFIG = "config-network"
 _PRIVATE = f"{keys.SERVICE_TYPE}=Private"
@@ -37,7 +32,7 @@ _TIMING = InformerTiming(max_retry=5)
 _log = logging.getLogger(__name__)
 
 
-class _Index(Generic[T]):
+class _Index[T]:
     """An informer handler that parses the objects of one kind and groups them by revision.
 
     If `parse` returns None, the object's previous value is kept.
@@ -60,7 +55,7 @@ class _Index(Generic[T]):
         ref = ref_of(obj)
         try:
             value = self._parse(obj)
-        except (AttributeError, TypeError):
+        except AttributeError, TypeError:
             _log.warning("ignoring a malformed object", extra={"keys": {"object": str(ref)}})
             return
         if value is None:

@@ -1,7 +1,5 @@
 """Read the stats stream of every activator pod."""
 
-from __future__ import annotations
-
 import asyncio
 import logging
 from collections.abc import Callable, Mapping

@@ -1,7 +1,5 @@
 """Export why each revision has its size. The series are computed when they are scraped."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator, Mapping
 
 from prometheus_client import CollectorRegistry, Histogram

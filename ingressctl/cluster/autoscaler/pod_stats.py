@@ -1,7 +1,5 @@
 """Decode the stats that a queue-proxy serves, and estimate a revision's load from a sample."""
 
-from __future__ import annotations
-
 import math
 import operator
 from collections.abc import Sequence

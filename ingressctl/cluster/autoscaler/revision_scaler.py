@@ -1,7 +1,5 @@
 """Measure and decide for one revision, in a task that exists only while it is not at zero."""
 
-from __future__ import annotations
-
 import asyncio
 import logging
 import math

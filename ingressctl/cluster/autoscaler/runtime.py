@@ -4,8 +4,6 @@ It writes nothing. It measures the revisions that the PodAutoscaler reconciler a
 requeues a PodAutoscaler when the decision for it changes.
 """
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Callable, Mapping
 from functools import partial

@@ -1,7 +1,5 @@
 """Scrape a sample of a revision's queue-proxies, directly or through its private Service."""
 
-from __future__ import annotations
-
 import asyncio
 import errno
 import os

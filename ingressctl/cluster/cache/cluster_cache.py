@@ -4,8 +4,6 @@ The cache also tracks where it cannot be trusted: incomplete lists, unreadable o
 invalid configuration. It reports these to a `CacheObserver`.
 """
 
-from __future__ import annotations
-
 import asyncio
 from collections import Counter
 from collections.abc import Callable, Container, Iterable, Mapping

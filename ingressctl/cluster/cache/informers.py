@@ -5,8 +5,6 @@ throttling, missing CRDs and missing permissions. Cached objects are kept in the
 The exception is a tenant's namespace, which is isolated rather than allowed to hold up the others.
 """
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 import time

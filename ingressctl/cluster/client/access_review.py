@@ -1,7 +1,5 @@
 """Ask the API server what a ServiceAccount may do. Nothing is stored in the cluster."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Sequence
 from functools import partial

@@ -1,7 +1,5 @@
 """Error responses from the API server."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 import aiohttp

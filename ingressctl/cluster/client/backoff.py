@@ -1,7 +1,5 @@
 """Capped exponential backoff with jitter."""
 
-from __future__ import annotations
-
 import math
 import random
 

@@ -6,8 +6,6 @@ splits the response at its brackets and replaces that object's spec with a place
 is reported as unreadable.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import AsyncIterator, Iterator
 from typing import Any

@@ -3,8 +3,6 @@
 The kubeconfig is resolved as kubectl does. It is never written: refreshed tokens stay in memory.
 """
 
-from __future__ import annotations
-
 from urllib.parse import quote
 
 import aiohttp

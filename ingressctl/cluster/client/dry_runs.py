@@ -1,7 +1,5 @@
 """Submit writes as server-side dry runs, which pass admission but store nothing."""
 
-from __future__ import annotations
-
 import asyncio
 import re
 from collections.abc import Sequence

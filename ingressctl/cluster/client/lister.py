@@ -4,8 +4,6 @@ Kinds that are not served and lists that RBAC denies are reported in the result.
 the other lists.
 """
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import AsyncIterator, Iterable, Mapping
 from contextlib import asynccontextmanager

@@ -1,7 +1,5 @@
 """Edit one object with a merge patch that is conditional on its resourceVersion."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from functools import partial
 

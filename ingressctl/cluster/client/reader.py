@@ -1,7 +1,5 @@
 """The reads of CLI commands: discovery and whole lists, which are retried if the server is busy."""
 
-from __future__ import annotations
-
 import math
 import time
 from collections.abc import Mapping

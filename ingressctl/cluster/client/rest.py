@@ -5,8 +5,6 @@ CPU of the request itself, so this module builds URLs and bodies directly. A fai
 `ApiStatusError`, or `TransportError` if there was no response.
 """
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 import logging
@@ -15,7 +13,7 @@ from collections.abc import AsyncGenerator, AsyncIterator, Awaitable, Callable, 
 from datetime import UTC, datetime, timedelta
 from email.utils import parsedate_to_datetime
 from functools import lru_cache, partial
-from typing import Any, NamedTuple, TypeVar
+from typing import Any, NamedTuple
 from urllib.parse import quote, urlencode
 
 import aiohttp
@@ -48,7 +46,6 @@ CLOCK_SYNC_SECONDS = 30.0
 _DATE_ERROR = timedelta(seconds=2)
 """How far a Date header can lag, by its whole seconds and the time that the response takes."""
 
-T = TypeVar("T")
 
 _log = logging.getLogger(__name__)
 
@@ -132,7 +129,7 @@ class RestClient:
         """Get one object. Raises ApiStatusError or TransportError."""
         return await self.send("GET", path, query)
 
-    async def list_pages(
+    async def list_pages[T](
         self,
         path: str,
         read: Callable[[bytes], T],
@@ -202,7 +199,7 @@ class RestClient:
         *,
         idle_timeout: float,
         on_open: Callable[[], None] = lambda: None,
-    ) -> AsyncGenerator[bytes, None]:
+    ) -> AsyncGenerator[bytes]:
         """Yield watch lines until the server closes the stream.
 
         `on_open` is called once the server accepts the watch. A truncated last line is dropped.
@@ -339,7 +336,7 @@ def _encode_query(query: tuple[tuple[str, str], ...]) -> str:
     return urlencode(query)
 
 
-def decode_response(raw: bytes, read: Callable[[bytes], T]) -> T:
+def decode_response[T](raw: bytes, read: Callable[[bytes], T]) -> T:
     """Decode a response body with `read`. Raises TransportError if it is malformed."""
     try:
         return read(raw)

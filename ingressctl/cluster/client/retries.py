@@ -1,11 +1,8 @@
 """Repeat a request that the API server has refused for the moment, as its Retry-After asks."""
 
-from __future__ import annotations
-
 import math
 import time
 from collections.abc import Awaitable, Callable, Container
-from typing import TypeVar
 
 import tenacity
 
@@ -15,10 +12,8 @@ from ingressctl.cluster.client.backoff import Backoff
 ATTEMPTS = 6
 MAX_DELAY_SECONDS = 60.0
 
-T = TypeVar("T")
 
-
-async def send(
+async def send[T](
     request: Callable[[], Awaitable[T]],
     statuses: Container[int] = (TOO_MANY_REQUESTS,),
     deadline: float = math.inf,

@@ -1,7 +1,5 @@
 """Find out which pod fields the API server accepts."""
 
-from __future__ import annotations
-
 import re
 
 from ingressctl.cluster.client.api_errors import ApiStatusError
@@ -15,7 +13,7 @@ async def has_sleep_hooks(client: RestClient) -> bool:
     """Return whether a preStop hook can sleep. An unknown version counts as a supported one."""
     try:
         response = await client.get("/version")
-    except (ApiStatusError, TransportError):
+    except ApiStatusError, TransportError:
         return True
     match = _VERSION.match(str(response.get("gitVersion")))
     if match is None or match[1] == "0":  # a build from source reports v0.0.0

@@ -1,7 +1,5 @@
 """Resume a watch after reconnects, for the controller's informers and for CLI commands."""
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 import random

@@ -5,8 +5,6 @@ expired one (410 Gone) triggers a new list. If RBAC allows list but not watch, t
 instead. Nothing is written.
 """
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 from collections.abc import Callable, Iterable
@@ -194,7 +192,7 @@ class _KindWatch:
                 if error.status == FORBIDDEN:
                     self._start_polling(error.message)
                 await asyncio.sleep(backoff.next())
-            except (TransportError, ValueError):
+            except TransportError, ValueError:
                 await asyncio.sleep(backoff.next())
 
     def _start_polling(self, reason: str) -> None:

@@ -1,7 +1,5 @@
 """Send the request of an alias's probe to the gateway and to each backend."""
 
-from __future__ import annotations
-
 import asyncio
 from http import HTTPStatus
 

@@ -3,8 +3,6 @@
 The test continues after it has passed, because a policy or an outage can break the gateway later.
 """
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass

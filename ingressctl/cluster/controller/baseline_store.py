@@ -4,8 +4,6 @@ The ConfigMap is in the configuration namespace, so every replica sees it throug
 as the configuration, in the order in which the two were written.
 """
 
-from __future__ import annotations
-
 import logging
 from datetime import datetime
 

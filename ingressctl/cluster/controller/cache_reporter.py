@@ -1,7 +1,5 @@
 """Report informer state changes and configuration errors as logs, metrics and Events."""
 
-from __future__ import annotations
-
 import logging
 
 from ingressctl.api.refs import Raw, Ref

@@ -5,8 +5,6 @@ that responds without the route keeps the owner waiting. If a gateway does not r
 settle time decides instead.
 """
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Callable
 from dataclasses import dataclass

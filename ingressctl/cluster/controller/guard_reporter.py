@@ -1,7 +1,5 @@
 """Report a held mass change as a log line, an Event and a metric."""
 
-from __future__ import annotations
-
 import logging
 from collections.abc import Collection, Mapping, Sequence
 

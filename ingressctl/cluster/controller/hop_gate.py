@@ -5,8 +5,6 @@ sooner than Envoy loads an xDS update. If the same update adds authentication, t
 ends even if Envoy never responds. An update that removes a public host does not wait.
 """
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable
 

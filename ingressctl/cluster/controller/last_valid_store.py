@@ -4,8 +4,6 @@ A running replica keeps its configuration and certificates when their source bec
 deleted. The leader copies them to one Secret, and every replica reads that Secret once at start-up.
 """
 
-from __future__ import annotations
-
 import asyncio
 import base64
 import logging

@@ -6,8 +6,6 @@ only for a period after each renewal that is shorter than the lease duration. A 
 expiry without waiting for a pending renewal, so that in-flight writes are aborted in time.
 """
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 import logging

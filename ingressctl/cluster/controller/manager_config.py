@@ -1,7 +1,5 @@
 """Configuration of one `ingressctl run` process, and the watches it implies."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from typing import Protocol, runtime_checkable
 

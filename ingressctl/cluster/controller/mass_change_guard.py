@@ -6,8 +6,6 @@ uses the ordinary reconciles, so a start that removes nothing costs no second pa
 reviews for itself, because each serves xDS. Only the leader stores the result.
 """
 
-from __future__ import annotations
-
 import asyncio
 import logging
 import math

@@ -7,8 +7,6 @@ Only progress waits: a new child, or a new status of the object or a child. Any 
 as one that closes a host, goes straight to the work queue.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from ingressctl.api.refs import Raw, Ref, ref_of

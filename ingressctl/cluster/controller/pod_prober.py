@@ -4,8 +4,6 @@ Each owner has one task, which repeats the requests that have not passed and req
 there is something new to report.
 """
 
-from __future__ import annotations
-
 import asyncio
 import time
 from collections.abc import Callable, Iterable

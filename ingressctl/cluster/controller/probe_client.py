@@ -5,8 +5,6 @@ queue-proxy or the activator echoes it. The request is written by hand because H
 put a PROXY protocol header in front of the TLS handshake.
 """
 
-from __future__ import annotations
-
 import asyncio
 import os
 import re
@@ -73,7 +71,7 @@ async def _send_once(request: ProbeRequest) -> ProbeResult:
         return ProbeResult(False, f"could not be reached ({cause.lower()})")
     except asyncio.IncompleteReadError as error:
         return ProbeResult(False, _INVALID if error.partial else _CLOSED)
-    except (asyncio.LimitOverrunError, ValueError):
+    except asyncio.LimitOverrunError, ValueError:
         return ProbeResult(False, _INVALID)
 
 

@@ -4,8 +4,6 @@ The loop is independent of kinds; a kind is added by registering its reconciler.
 not the leader also reconcile, so that they can serve proxies, but write nothing.
 """
 
-from __future__ import annotations
-
 import asyncio
 import math
 import time
@@ -403,7 +401,7 @@ class Controller:
         """
         try:
             await self._secrets.load(result.ref)
-        except (ApiStatusError, TransportError):
+        except ApiStatusError, TransportError:
             self._publisher.publish(obj, result)
             await self._close_hosts(obj, result)
             raise

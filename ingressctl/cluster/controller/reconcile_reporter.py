@@ -4,8 +4,6 @@ Changes are logged at info level and no-ops at debug level. An error is logged o
 handled.
 """
 
-from __future__ import annotations
-
 import logging
 import secrets
 from contextvars import ContextVar

@@ -6,8 +6,6 @@ canary or the progress of a rollout. A restore counts as finished when no object
 while, which needs no access to the tool's own resources.
 """
 
-from __future__ import annotations
-
 import time
 from collections.abc import Container
 

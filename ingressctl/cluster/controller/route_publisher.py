@@ -5,8 +5,6 @@ that existed at startup has been reconciled once. Routes that proxies have not a
 status updates and deletions.
 """
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Callable, Iterable
 from typing import Protocol

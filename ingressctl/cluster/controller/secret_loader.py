@@ -4,8 +4,6 @@ A watch cannot select Secrets by who refers to them, so the cache drops their da
 When a Secret comes into use it is read once, and from then on the watch keeps it current.
 """
 
-from __future__ import annotations
-
 import asyncio
 import logging
 from collections.abc import Callable, Hashable, Iterable

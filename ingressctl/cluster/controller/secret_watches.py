@@ -3,8 +3,6 @@
 The list grants nothing: RBAC still decides which Secrets the controller can read.
 """
 
-from __future__ import annotations
-
 import asyncio
 import logging
 from collections.abc import Callable, Container

@@ -1,7 +1,5 @@
 """Record the state of each service for the metrics, after its reconcile."""
 
-from __future__ import annotations
-
 from ingressctl.api.formats.mappings import list_items
 from ingressctl.api.refs import Raw, Ref, controller_ref, labels_of, owner_of
 from ingressctl.cluster.background_task import BackgroundTask

@@ -3,8 +3,6 @@
 Two controllers would undo each other's writes and scale the same Deployments.
 """
 
-from __future__ import annotations
-
 import asyncio
 import logging
 from collections.abc import Callable

@@ -1,7 +1,5 @@
 """The parts of the controller that run only in place of Knative Serving."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Iterable
 

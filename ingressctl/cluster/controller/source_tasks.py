@@ -1,7 +1,5 @@
 """Create the background tasks whose results reconcilers read from the snapshot."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 
 from ingressctl.api.refs import Kind

@@ -5,8 +5,6 @@ should not make their owners' statuses flap. A new service would report the same
 and a Warning, only to replace them a moment later.
 """
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable
 

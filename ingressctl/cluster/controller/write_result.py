@@ -1,7 +1,5 @@
 """The result of executing a write plan, and the status that reports its rejected writes."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from datetime import datetime

@@ -5,8 +5,6 @@ request skips the stages after it. Nothing is sent while `may_write` returns Fal
 that loses the Lease aborts its in-flight requests.
 """
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 import time

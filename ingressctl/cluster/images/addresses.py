@@ -1,7 +1,5 @@
 """Classify the hosts that a user's image name, or its registry, can make the controller contact."""
 
-from __future__ import annotations
-
 import ipaddress
 import socket
 

@@ -1,7 +1,5 @@
 """Find the credentials that the kubelet would use to pull an image."""
 
-from __future__ import annotations
-
 import base64
 import json
 from collections.abc import Iterable, Iterator, Sequence
@@ -41,7 +39,7 @@ class Credential:
         is_host = image.registry == self.host or (
             self.is_pattern
             and len(labels) == len(patterns)
-            and all(map(fnmatchcase, labels, patterns))
+            and all(map(fnmatchcase, labels, patterns, strict=True))
         )
         return is_host and (not self.path or f"{image.repository}/".startswith(f"{self.path}/"))
 
@@ -78,7 +76,7 @@ def parse_secret(secret: Raw) -> list[Credential]:
         else:
             entries = json.loads(base64.b64decode(data[".dockercfg"]))
         return list(_parse_entries(entries))
-    except (ValueError, LookupError, TypeError, AttributeError, RecursionError):
+    except ValueError, LookupError, TypeError, AttributeError, RecursionError:
         return []
 
 

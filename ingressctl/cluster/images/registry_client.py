@@ -4,8 +4,6 @@ Users choose the registry, so nothing that it sends is trusted: responses are bo
 of them appears in an error.
 """
 
-from __future__ import annotations
-
 import contextlib
 import hashlib
 import json
@@ -109,7 +107,7 @@ async def resolve(sessions: Sessions, image: ImageReference, credentials: Sequen
         raise RegistryError(_describe_connect_error(error)) from None
     except ForbiddenAddressError as error:
         raise RegistryError(f"{error} {_FORBIDDEN}") from None
-    except (aiohttp.ClientError, OSError, ValueError):  # their text may quote a header
+    except aiohttp.ClientError, OSError, ValueError:  # their text may quote a header
         raise RegistryError(f"{image.registry} sent an invalid response") from None
     if credentials:
         raise RegistryError(f"{image.registry} rejected the credentials in imagePullSecrets")
@@ -250,7 +248,7 @@ def _check_target(url: URL, location: str) -> URL:
 def _parse_object(body: bytes) -> Mapping[str, object]:
     try:
         value = json.loads(body)
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         return {}
     return value if isinstance(value, dict) else {}
 

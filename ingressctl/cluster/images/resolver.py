@@ -4,8 +4,6 @@ Each Revision has one task, which retries until it succeeds and requeues the Rev
 result changes. Pull secrets are read for each attempt and never cached.
 """
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass

@@ -5,8 +5,6 @@ certificates are valid for a week, and a CA for a year. Three months before a CA
 one joins the trust bundle. It starts signing a day later, so that every peer has time to trust it.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping, Sequence
 from datetime import datetime, timedelta
@@ -130,7 +128,7 @@ def _load_authorities(data: SecretData) -> Iterator[KeyPair]:
     try:
         certificates = x509.load_pem_x509_certificates(data.get(CA_CERT, b""))
         keys = [_load_key(text) for text in split_pem(data.get(CA_KEY, b""))]
-    except (ValueError, TypeError):
+    except ValueError, TypeError:
         return
     for certificate, key in zip(certificates, keys, strict=False):
         if certificate.public_key() == key.public_key():
@@ -141,7 +139,7 @@ def _load_leaf(data: SecretData, role: str) -> KeyPair | None:
     try:
         certificate = x509.load_pem_x509_certificate(data.get(f"{role}.crt", b""))
         key = _load_key(data.get(f"{role}.key", b""))
-    except (ValueError, TypeError):
+    except ValueError, TypeError:
         return None
     return KeyPair(certificate, key) if certificate.public_key() == key.public_key() else None
 
@@ -160,7 +158,7 @@ def _is_current(pair: KeyPair, signer: KeyPair, names: tuple[str, ...], now: dat
         return False
     try:
         certificate.verify_directly_issued_by(signer.certificate)
-    except (ValueError, TypeError, InvalidSignature):
+    except ValueError, TypeError, InvalidSignature:
         return False
     return _get_dns_names(certificate) == names
 

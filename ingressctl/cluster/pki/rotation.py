@@ -5,8 +5,6 @@ an upgrade that enables a server: the new pods are not ready without its certifi
 leader, which does not run it, is never replaced. The data is never logged.
 """
 
-from __future__ import annotations
-
 import asyncio
 import base64
 import binascii
@@ -116,6 +114,6 @@ def _decode_data(stored: Mapping[str, Any]) -> dict[str, bytes]:
     for key, text in (stored.get("data") or {}).items():
         try:
             decoded[key] = base64.b64decode(text, validate=True)
-        except (binascii.Error, ValueError, TypeError):
+        except binascii.Error, ValueError, TypeError:
             continue
     return decoded

@@ -5,8 +5,6 @@ expire. The names come from the settings that the mass-change guard has accepted
 their certificate. Only the leader writes, because replicas of two versions may disagree on them.
 """
 
-from __future__ import annotations
-
 import asyncio
 import base64
 import logging

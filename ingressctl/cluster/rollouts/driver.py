@@ -1,12 +1,10 @@
 """Advance rollouts on the leader. Gates and comparisons run as background tasks, not in workers."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Callable, Coroutine
 from datetime import datetime
 from functools import partial
-from typing import NamedTuple, TypeVar
+from typing import NamedTuple
 
 from ingressctl.api.kserve import rollouts
 from ingressctl.api.kserve.rollouts import ComparedBackend, Comparison, ComparisonJob, RolloutState
@@ -26,8 +24,6 @@ from ingressctl.reconcile.writes.planner import WritePlan
 from ingressctl.rollouts import step_machine
 from ingressctl.rollouts.gate_checks import GateCheck
 from ingressctl.rollouts.step_machine import Decision
-
-T = TypeVar("T")
 
 
 class _PendingCheck(NamedTuple):
@@ -120,7 +116,7 @@ class RolloutDriver(PerOwnerTask[_PendingCheck | _PendingComparison | _PendingWa
         if self._comparer:
             await self._comparer.close()
 
-    def _start(self, ref: Ref, work: Coroutine[object, object, T]) -> asyncio.Task[T]:
+    def _start[T](self, ref: Ref, work: Coroutine[object, object, T]) -> asyncio.Task[T]:
         task = asyncio.create_task(work)
         task.add_done_callback(lambda done: None if done.cancelled() else self._requeue(ref))
         return task

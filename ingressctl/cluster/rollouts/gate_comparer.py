@@ -1,7 +1,5 @@
 """Compare a canary with its stable version for a rollout, within bounds that all rollouts share."""
 
-from __future__ import annotations
-
 import asyncio
 import logging
 from collections.abc import Callable, Mapping

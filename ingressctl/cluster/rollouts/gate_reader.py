@@ -1,7 +1,5 @@
 """Measure a rollout's gates: in Prometheus, or without one at the gateway's pods."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Sequence
 from datetime import datetime

@@ -1,7 +1,5 @@
 """Read the counters of a rollout's two versions from the gateway's pods."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Sequence
 from http import HTTPStatus

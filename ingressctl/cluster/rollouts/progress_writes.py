@@ -1,7 +1,5 @@
 """Connect a rollout to the write plan: wait for its routes, then store and report its progress."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from datetime import datetime
 from typing import Literal

@@ -1,7 +1,5 @@
 """Run instant queries against the Prometheus HTTP API."""
 
-from __future__ import annotations
-
 import ssl
 from collections.abc import Mapping
 from http import HTTPStatus
@@ -123,7 +121,7 @@ def _decode(status: int, body: bytes) -> list[Sample]:
             reason = response.error or f"HTTP {status}"
             raise PrometheusError(f"Prometheus rejected the query: {reason}")
         return _list_samples(response.data)
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         raise PrometheusError(
             f"the response (HTTP {status}) is not a numeric Prometheus query result"
         ) from None

@@ -5,8 +5,6 @@ then fail that share of the requests. A tag still selects its canary, and fails 
 way. A controller that returns writes the weights again.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Sequence, Set
 from functools import partial
 from typing import Any

@@ -4,8 +4,6 @@ A pin or a hold that stays keeps every later model from serving, and removing it
 revision all traffic. So where that revision is not accepted, the service ends with a hold at 0.
 """
 
-from __future__ import annotations
-
 import asyncio
 import time
 from collections.abc import Callable, Collection, Sequence

@@ -4,8 +4,6 @@ The rule of `rollouts.room` applies a last time. The revision that has the traff
 its autoscaler may be gone too. An idle one stays stopped, or is stopped if it is in the way.
 """
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Collection, Iterable, Sequence
 
 from ingressctl.api.formats.selectors import Selector

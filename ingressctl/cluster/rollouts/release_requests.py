@@ -1,7 +1,5 @@
 """The requests with which `release-rollouts` reads and patches objects."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from functools import partial
 

@@ -1,7 +1,5 @@
 """Measure the recent requests to backends, from Prometheus or from Envoy."""
 
-from __future__ import annotations
-
 import asyncio
 import math
 import re

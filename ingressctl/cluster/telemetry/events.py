@@ -4,8 +4,6 @@ Events have their own bounded queue so that they never delay a reconcile. When t
 slow, the oldest are dropped.
 """
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 import time

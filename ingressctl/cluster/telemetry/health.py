@@ -1,7 +1,5 @@
 """HTTP endpoints: /healthz and /readyz on one port, /metrics on another."""
 
-from __future__ import annotations
-
 import asyncio
 import socket
 import ssl

@@ -3,8 +3,6 @@
 Messages are constant strings. Pass variable data as ``extra={"keys": {...}}``.
 """
 
-from __future__ import annotations
-
 import json
 import logging
 import sys

@@ -1,7 +1,5 @@
 """Prometheus metrics, named as in controller-runtime so that its dashboards work."""
 
-from __future__ import annotations
-
 from collections import Counter as TallyCounter
 from collections.abc import Callable, Iterable, Mapping
 from functools import partial

@@ -1,7 +1,5 @@
 """Time providers from the outside, since they are pure and cannot read a clock."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Mapping
 from typing import Any, cast

@@ -1,7 +1,5 @@
 """Export the progress of rollouts, and what their gates last measured."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from typing import NamedTuple
 

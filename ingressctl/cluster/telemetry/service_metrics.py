@@ -3,8 +3,6 @@
 The route metrics describe reconciled objects instead, and a Knative-mode service has several.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import NamedTuple
 

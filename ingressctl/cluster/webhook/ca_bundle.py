@@ -1,7 +1,5 @@
 """Write the CA certificates into the webhook configurations, so that the API server trusts them."""
 
-from __future__ import annotations
-
 import base64
 import logging
 

@@ -1,7 +1,5 @@
 """Keep the serving certificate current, from mounted files or from a self-managed Secret."""
 
-from __future__ import annotations
-
 import asyncio
 import logging
 import time

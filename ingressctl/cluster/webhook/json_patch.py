@@ -1,7 +1,5 @@
 """Compute the JSON Patch (RFC 6902) between two documents."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from typing import Any
 

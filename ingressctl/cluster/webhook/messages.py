@@ -1,7 +1,5 @@
 """Decode AdmissionReview requests and encode their responses (admission.k8s.io/v1)."""
 
-from __future__ import annotations
-
 import base64
 from collections.abc import Sequence
 from typing import Annotated, Any, Literal

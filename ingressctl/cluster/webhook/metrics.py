@@ -1,7 +1,5 @@
 """Metrics of the webhook server, named as in controller-runtime where it has an equivalent."""
 
-from __future__ import annotations
-
 from functools import partial
 
 from prometheus_client import CollectorRegistry, Counter, Gauge, Histogram

@@ -1,7 +1,5 @@
 """Options of the admission webhook server."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from ingressctl.api.records import Record

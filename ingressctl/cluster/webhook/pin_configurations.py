@@ -1,7 +1,5 @@
 """Find the webhook configurations that keep Routes pinned, which outlive their Helm release."""
 
-from __future__ import annotations
-
 from ingressctl.api.formats import selectors
 from ingressctl.api.formats.mappings import list_items
 from ingressctl.api.records import Record

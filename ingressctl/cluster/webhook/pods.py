@@ -3,8 +3,6 @@
 ServiceAccounts and Secrets are read for each pod that needs them. They are never cached or logged.
 """
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Sequence
 

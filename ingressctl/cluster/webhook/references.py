@@ -3,8 +3,6 @@
 A review works without them, so one that cannot be read in time is left out.
 """
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Collection, Sequence
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """The webhooks that default and validate the sources' kinds and the ConfigMaps."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Mapping, Sequence
 
 from ingressctl import __version__

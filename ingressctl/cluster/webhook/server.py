@@ -4,8 +4,6 @@ A request that cannot be reviewed gets an HTTP error instead of a denial, so tha
 applies the webhook's failurePolicy.
 """
 
-from __future__ import annotations
-
 import asyncio
 import logging
 import ssl
@@ -116,7 +114,7 @@ async def _read_body(request: web.Request) -> bytes:
                 return await request.read()
     except web.HTTPRequestEntityTooLarge:
         pass  # a chunked body has no declared length
-    except (TimeoutError, ConnectionError, web.RequestPayloadError):
+    except TimeoutError, ConnectionError, web.RequestPayloadError:
         raise _RequestError(HTTPStatus.BAD_REQUEST, "the body is incomplete or corrupt") from None
     text = f"the AdmissionReview exceeds the limit of {MAX_BODY_MIB} MiB"
     raise _RequestError(HTTPStatus.REQUEST_ENTITY_TOO_LARGE, text)

@@ -4,8 +4,6 @@ The service has its own client and a small cache without the reconciled services
 state with the controller, so it can run on another thread (see `thread`).
 """
 
-from __future__ import annotations
-
 import asyncio
 import socket
 from collections.abc import Mapping, Sequence

@@ -4,8 +4,6 @@ During bulk work, one iteration of the controller's event loop runs a reconcile 
 and a request would wait through several iterations. On its own thread it waits only for the GIL.
 """
 
-from __future__ import annotations
-
 import asyncio
 import sys
 import threading

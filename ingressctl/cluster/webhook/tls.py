@@ -1,7 +1,5 @@
 """The certificate that the webhook server presents, which can be replaced while it runs."""
 
-from __future__ import annotations
-
 import logging
 import ssl
 import tempfile

@@ -5,8 +5,6 @@ and everything else is doubtful. The names are those of annotations without thei
 keys of a controller's ConfigMap.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from typing import Literal

@@ -1,7 +1,5 @@
 """Check an access policy against the administrator's settings and its Secrets."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 
 from ingressctl.api.access import credentials, settings

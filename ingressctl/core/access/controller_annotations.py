@@ -3,8 +3,6 @@
 A controller silently ignores the annotations of the others, as do other kinds of gateway.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Container, Mapping
 from functools import lru_cache

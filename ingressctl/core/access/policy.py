@@ -1,7 +1,5 @@
 """Build the access policy that an object's annotations declare."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 
 from ingressctl.api.access import settings

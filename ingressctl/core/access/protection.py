@@ -1,7 +1,5 @@
 """The protection that an object's backends require of the routes that lead to them."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 
 from ingressctl.api.refs import Raw

@@ -5,8 +5,6 @@ each object that might own a Service is asked for the names that it gives out, s
 that the Service's labels name.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from contextlib import suppress

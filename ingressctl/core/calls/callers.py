@@ -1,7 +1,5 @@
 """Find the calls that lead to a Service of an InferenceService, from any namespace."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 
 from ingressctl.api import calls

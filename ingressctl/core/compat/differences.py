@@ -4,8 +4,6 @@
 tests one with ``reads.is_enabled(Switch.PRUNE_STALE_ROUTES)``. See docs/reference/compatibility.md.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import dataclass, field
 from difflib import get_close_matches

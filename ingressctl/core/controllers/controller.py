@@ -4,8 +4,6 @@ Code asks `Settings.controller` for a capability, and never for the name of the 
 depends on KServe's release is a `Feature` of the table in `api.kserve.releases`.
 """
 
-from __future__ import annotations
-
 from functools import lru_cache
 from typing import Literal
 

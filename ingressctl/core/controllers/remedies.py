@@ -4,8 +4,6 @@ Each declares what it needs, and `offer` leaves it out elsewhere. A remedy that 
 finding can occur needs no entry here.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from ingressctl.api.kserve.releases import Feature

@@ -5,8 +5,6 @@ every desired value therefore still needs an apply if ingressctl owns extra fiel
 ``f:`` marks a field, ``k:`` a list item by its keys and ``v:`` a set member.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from functools import lru_cache
 from typing import Any
@@ -38,7 +36,7 @@ def parse(text: bytes) -> FieldSet:
     """
     try:
         return _build_field_set(orjson.loads(text))
-    except (ValueError, AttributeError, TypeError):
+    except ValueError, AttributeError, TypeError:
         return FieldSet()
 
 

@@ -6,8 +6,6 @@ ingressctl's managedFields entry, which changes nothing else, and the next apply
 together with the rest of the change.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
@@ -151,7 +149,7 @@ def _look_up(key: str, value: Any) -> Any:
     if key.startswith("k:") and isinstance(value, (list, tuple)):
         try:
             return field_sets.find_item(dict(orjson.loads(key[2:])), value)
-        except (ValueError, TypeError):  # malformed managedFields in a manifest
+        except ValueError, TypeError:  # malformed managedFields in a manifest
             return None
     return None
 

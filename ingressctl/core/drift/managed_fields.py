@@ -5,8 +5,6 @@ owner, and other managers' keys are preserved. To save memory, the object store 
 the managedFields list with a JSON digest. The functions here accept both forms.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 from datetime import datetime
 

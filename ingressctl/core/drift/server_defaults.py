@@ -4,8 +4,6 @@ A client that creates or replaces an object also owns its defaults, and so does 
 atomic list. Ownership alone therefore cannot tell a default from a field that the user removed.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

@@ -4,8 +4,6 @@ The API server defaults many fields, so the desired value is compared as a subse
 run instead). Fields removed from the desired spec are detected by `workloads`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from decimal import ROUND_CEILING, Decimal
 from typing import Any
@@ -49,7 +47,7 @@ def is_subset(desired: Any, stored: Any) -> bool:
         return True
     if isinstance(desired, (list, tuple)):
         entries = stored if isinstance(stored, (list, tuple)) else ()
-        return len(desired) == len(entries) and all(map(is_subset, desired, entries))
+        return len(desired) == len(entries) and all(map(is_subset, desired, entries, strict=True))
     return bool(desired == stored) or (desired in (None, "") and stored in (None, ""))
 
 

@@ -1,7 +1,5 @@
 """Decide whether a stored workload has its desired spec, given who owns which field."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from ingressctl.api.refs import Raw

@@ -1,7 +1,5 @@
 """Match the Origin header against a CORS policy."""
 
-from __future__ import annotations
-
 import re
 
 from ingressctl.api.kserve.config.cors import CorsConfig

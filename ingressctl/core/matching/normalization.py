@@ -1,7 +1,5 @@
 """The changes that an Envoy listener makes to a request before it selects a route."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 

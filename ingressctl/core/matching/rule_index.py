@@ -1,14 +1,11 @@
 """Find the rules that may match a request, so that a host shared by many routes stays cheap."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
-from typing import Generic, Protocol, TypeVar
+from typing import Protocol
 
 from ingressctl.api.formats.regexes import regex_samples
 from ingressctl.core.model import HeaderMatch, Match
 
-_T = TypeVar("_T")
 _Names = tuple[str, ...]
 """The headers, and the parameters as ``?name``, for which a match requires exact values."""
 _Values = tuple[str | None, ...]
@@ -35,20 +32,20 @@ class _Request(Protocol):
     def parameter(self, name: str) -> str | None: ...
 
 
-class PrefixMap(Generic[_T]):
+class PrefixMap[T]:
     """Values that are found by any text which starts with their key, in any case."""
 
     def __init__(self) -> None:
-        self._values: dict[str, _T] = {}
+        self._values: dict[str, T] = {}
         self._lengths: set[int] = set()
 
-    def setdefault(self, prefix: str, default: _T) -> _T:
+    def setdefault(self, prefix: str, default: T) -> T:
         """Return the value of a prefix, after storing `default` if it has none."""
         prefix = prefix.casefold()
         self._lengths.add(len(prefix))
         return self._values.setdefault(prefix, default)
 
-    def find(self, text: str) -> list[_T]:
+    def find(self, text: str) -> list[T]:
         """Return the values of the text's prefixes."""
         text = text.casefold()
         prefixes = (text[:length] for length in self._lengths if length <= len(text))

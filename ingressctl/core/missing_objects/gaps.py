@@ -5,8 +5,6 @@ every lookup, so its lookups show whether a result rests on a gap. Such a result
 (`reconcile.served.unknown_inputs`) and deletes nothing (`reconcile.writes.safe_pruning`).
 """
 
-from __future__ import annotations
-
 from collections.abc import Container, Iterable, Iterator
 
 from ingressctl.api.refs import Kind

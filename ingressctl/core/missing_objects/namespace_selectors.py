@@ -4,8 +4,6 @@ Namespaces are often created outside the repository that deploys into them, and 
 not watch them. An absent one therefore has unknown labels, except the one that holds its name.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from ingressctl.api.formats.mappings import get_mapping, list_items

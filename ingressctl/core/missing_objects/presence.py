@@ -4,8 +4,6 @@ Files are an excerpt of a cluster: charts, operators and other repositories add 
 related object is evidence that the files were meant to define the one that they lack.
 """
 
-from __future__ import annotations
-
 import bisect
 from collections.abc import Collection, Iterable, Iterator
 

@@ -5,8 +5,6 @@ them while it builds, so that its status names only the hosts that remain. The s
 checks privacy again, because it also sees the stored routes that a failed or paused build keeps.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 
 from ingressctl.api.refs import Ref

@@ -4,8 +4,6 @@ The current holder keeps a host. Otherwise the older object wins, with ties brok
 name. The loser's route drops only that host, and a finding names the holder.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from ingressctl.api.records import replace

@@ -3,8 +3,6 @@
 Invalid policies raise ConfigError, so that no route is written without them.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from ingressctl.api.kserve.config import configmaps

@@ -4,8 +4,6 @@ Sources should never build such a route. This pass is a safeguard, because a mis
 private model.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from ingressctl.api.records import replace

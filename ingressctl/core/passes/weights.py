@@ -4,8 +4,6 @@ The routes are not modified. Gateways normalize weights by their sum, so the act
 differ from the configured one.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from ingressctl.api.traffic import FULL_PERCENT

@@ -1,7 +1,5 @@
 """The optional members of a provider, and lookups of the provider that has one."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from types import MappingProxyType
 

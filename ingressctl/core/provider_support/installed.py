@@ -1,7 +1,5 @@
 """Discover providers through the ``ingressctl.providers`` entry point group."""
 
-from __future__ import annotations
-
 import traceback
 from collections.abc import Callable, Mapping
 from functools import cache

@@ -1,7 +1,5 @@
 """Classify and merge the findings for features that a provider cannot express."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from itertools import filterfalse
 

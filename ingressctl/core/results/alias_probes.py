@@ -3,8 +3,6 @@
 A reconciler asks for the probe and reads the result. The controller sends it in the background.
 """
 
-from __future__ import annotations
-
 from typing import Literal, Protocol
 
 from ingressctl.api.refs import Raw

@@ -3,8 +3,6 @@
 The reconciler states the request and reads the result. The controller asks the registries.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Protocol
 

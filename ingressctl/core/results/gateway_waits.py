@@ -1,7 +1,5 @@
 """Why a route is not ready, in the terms on which the write planner decides."""
 
-from __future__ import annotations
-
 from enum import Enum, auto
 
 

@@ -1,7 +1,5 @@
 """The result of a reconcile. Reconcilers return an Outcome and have no side effects."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from typing import Any, Literal

@@ -3,8 +3,6 @@
 Reconcilers list the requests and read the results. The controller sends them in the background.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Literal, Protocol
 

@@ -4,8 +4,6 @@ The reconciler states what to measure and reads the latest decision. The autosca
 background, and requeues the PodAutoscaler when its decision changes.
 """
 
-from __future__ import annotations
-
 from typing import Literal, NamedTuple, Protocol
 
 from ingressctl.api.records import Record

@@ -4,8 +4,6 @@ An owner reference cannot cross namespaces, and some objects serve several owner
 collector removes neither, so their owner needs a finalizer.
 """
 
-from __future__ import annotations
-
 from ingressctl.api.refs import Raw, Ref, controller_ref, labels_of
 from ingressctl.core.values import Value
 

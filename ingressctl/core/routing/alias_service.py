@@ -1,7 +1,5 @@
 """The ExternalName Service that resolves NAME.NAMESPACE.svc to the cluster-local gateway."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Additional rules for gateways that rank rules by specificity instead of by position."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 
 from ingressctl.api.records import replace

@@ -1,7 +1,5 @@
 """Read the EnvoyProxy settings that decide who can reach a Gateway's pods."""
 
-from __future__ import annotations
-
 import hashlib
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """Find the Service in front of a Gateway API Gateway's pods, and whether it is exposed."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from ingressctl.api.formats.mappings import get_mapping

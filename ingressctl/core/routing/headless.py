@@ -1,7 +1,5 @@
 """Recognize a headless Service, whose clients connect to its pods directly and on any port."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from ingressctl.api.formats.mappings import get_mapping

@@ -4,8 +4,6 @@ Both formats of net-istio's config-istio are supported, as is net-gateway-api's 
 other networking layer is treated as net-istio.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from functools import lru_cache, partial
 from typing import Any

@@ -4,8 +4,6 @@ This predicts a component's URL before Knative reports it. Labels and annotation
 Knative Service, whose visibility label selects a public or cluster-local host.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from ingressctl.api import dns

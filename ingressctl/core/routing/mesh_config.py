@@ -3,8 +3,6 @@
 Only commands read it. The controller has no permission for Istio's ConfigMaps.
 """
 
-from __future__ import annotations
-
 import yaml
 
 from ingressctl.api.formats.mappings import get_mapping, get_text
@@ -35,7 +33,7 @@ def _find_highest_retries(reader: Reader) -> int:
 def _parse_retries(text: str) -> int:
     try:
         policy = get_mapping(yaml.safe_load(text)).get("defaultHttpRetryPolicy")
-    except (yaml.YAMLError, ValueError, RecursionError):
+    except yaml.YAMLError, ValueError, RecursionError:
         return DEFAULT_RETRIES
     # istioctl omits a zero, so an empty policy also turns retries off.
     attempts = policy.get("attempts", 0) if isinstance(policy, dict) else None

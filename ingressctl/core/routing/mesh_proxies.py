@@ -1,7 +1,5 @@
 """Read from the metadata of pods and their namespace whether a mesh gives them a proxy."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Literal
 

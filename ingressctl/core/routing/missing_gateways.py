@@ -1,7 +1,5 @@
 """Decide whether a route's gateway is known not to exist, for the status and for every command."""
 
-from __future__ import annotations
-
 from ingressctl.api.kserve.config import configmaps
 from ingressctl.api.refs import Ref, ref_of, uid_of
 from ingressctl.core import naming

@@ -4,8 +4,6 @@ Files rarely show a gateway's pods or the labels of every Namespace, so each tes
 True, False, or None if it depends on something that the input lacks.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 

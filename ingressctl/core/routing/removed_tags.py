@@ -1,7 +1,5 @@
 """Find the tags that an update removes from a Knative Service, and keep those still in use."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from ingressctl.api.formats.mappings import list_items

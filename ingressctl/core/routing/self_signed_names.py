@@ -1,7 +1,5 @@
 """The names in the gateway's self-signed certificate, for the controller and for predictions."""
 
-from __future__ import annotations
-
 from ingressctl.api import dns
 from ingressctl.api.formats.network import certificates
 from ingressctl.api.kserve.config import configmaps

@@ -1,7 +1,5 @@
 """Determine the protocol of a Service port."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from ingressctl.api.refs import Raw

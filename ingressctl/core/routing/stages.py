@@ -5,8 +5,6 @@ arrives before its cluster or outlasts it. An inactive rule, which no request ma
 cluster ahead of its traffic and keeps it afterward.
 """
 
-from __future__ import annotations
-
 from enum import Enum, auto
 
 from ingressctl.api.refs import Raw

@@ -1,7 +1,5 @@
 """Validate ingressctl's annotations on an object of any source."""
 
-from __future__ import annotations
-
 from ingressctl.api.admission import FieldError
 from ingressctl.api.annotations import validation
 from ingressctl.api.refs import Raw, annotations_of

@@ -1,7 +1,5 @@
 """The interface through which `ingressctl canary` changes an object's traffic split."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
 from typing import Literal, Protocol

@@ -1,7 +1,5 @@
 """Parse the arguments of `canary set` into a complete traffic split."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Mapping, Sequence
 

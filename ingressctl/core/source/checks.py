@@ -3,8 +3,6 @@
 Checks never reconcile. They only read the simulation's result.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
 from datetime import datetime

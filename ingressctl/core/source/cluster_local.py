@@ -1,7 +1,5 @@
 """The visibility labels, and other signs, that make an object of any source kind cluster-local."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from contextlib import suppress
 

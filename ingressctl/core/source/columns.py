@@ -1,7 +1,5 @@
 """Printer columns for `ingressctl get`."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any, Literal
 

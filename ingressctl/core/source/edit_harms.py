@@ -1,7 +1,5 @@
 """What an edit between two valid versions of an object does to its requests."""
 
-from __future__ import annotations
-
 from enum import Enum, auto
 
 from ingressctl.api.annotations.keys import ALLOW_EDIT

@@ -1,7 +1,5 @@
 """Report the unknown fields of an object: as typos, or as fields of a newer release."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from ingressctl.api.refs import Raw, ref_of

@@ -1,7 +1,5 @@
 """The public gateways to which an annotation or a tenant policy limits an object."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from ingressctl.api.kserve.config.configmaps import IngressConfig

@@ -1,7 +1,5 @@
 """The state of the ingressctl installation in a cluster, as read by `check`."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """The declaration of a source: a reconciled kind and everything specific to it."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Iterable, Mapping
 from datetime import datetime
 from typing import NamedTuple, Protocol

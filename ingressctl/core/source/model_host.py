@@ -1,7 +1,5 @@
 """The hook through which a source adds its objects to the model host."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from ingressctl.api.refs import Raw

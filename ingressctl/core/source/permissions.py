@@ -1,7 +1,5 @@
 """RBAC rules, and the features of an installation that they depend on."""
 
-from __future__ import annotations
-
 from ingressctl.api.records import Record, replace
 from ingressctl.core.kinds import Resource
 

@@ -1,7 +1,5 @@
 """The interface between the pod webhook and a source that completes its pods."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Protocol
 

@@ -5,8 +5,6 @@ not want anonymous callers. `cluster_local` therefore treats such an object as i
 Signs are read from the stored object alone, which may be malformed or have bypassed the webhook.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from contextlib import suppress
 from functools import lru_cache

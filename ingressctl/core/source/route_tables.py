@@ -1,7 +1,5 @@
 """Give the checks the same route tables that `explain` evaluates."""
 
-from __future__ import annotations
-
 from ingressctl.core.provider import list_route_kinds
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.checks import CheckContext

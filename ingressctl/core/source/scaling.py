@@ -1,7 +1,5 @@
 """The autoscaler kinds, and the replica count that a workload is guaranteed."""
 
-from __future__ import annotations
-
 from ingressctl.api.refs import Raw
 from ingressctl.core.kinds import HPA, SCALED_OBJECT
 

@@ -1,7 +1,5 @@
 """A source's statement of which of an object's hosts may be public."""
 
-from __future__ import annotations
-
 from ingressctl.api.records import Record
 from ingressctl.api.refs import Ref
 from ingressctl.core.results.outcome import Finding, Patch

@@ -4,8 +4,6 @@ There are three visibility label keys, and each applies in a different context. 
 values other than `cluster-local`, and none works as an annotation or on a pod template.
 """
 
-from __future__ import annotations
-
 import difflib
 import re
 from collections.abc import Iterator, Mapping

@@ -1,7 +1,5 @@
 """Policies for comparing a source's reconcile result with the cluster and writing it."""
 
-from __future__ import annotations
-
 from enum import Enum, auto
 from typing import Literal
 

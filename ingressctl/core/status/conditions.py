@@ -4,8 +4,6 @@ As in KServe, PredictorReady and IngressReady have error severity and so determi
 conditions have severity Info unless a compatibility switch changes that.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Mapping
 from dataclasses import dataclass, field
 from datetime import datetime
@@ -185,8 +183,8 @@ def get_reason(stored: Mapping[str, Any], kind: str) -> str:
 
 def get_condition(stored: Mapping[str, Any], kind: str) -> Mapping[str, Any]:
     """Return a stored condition, or an empty mapping if it is missing."""
-    item: Mapping[str, Any]
-    for item in stored.get("conditions") or ():
+    conditions: Iterable[Mapping[str, Any]] = stored.get("conditions") or ()
+    for item in conditions:
         if item.get("type") == kind:
             return item
     return {}

@@ -5,8 +5,6 @@ tags. A host's name does not show which one it serves: any template may have pro
 namespace or the domain may contain the name of a component.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """Report the start and the end of the outage that `maxSurge: 0` allows."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from ingressctl.api.kserve.rollout_sizes import Size

@@ -4,8 +4,6 @@ A user makes a tag private by labeling its placeholder, which a stop or the end 
 The tag would otherwise return as a public one.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from ingressctl.api.formats.mappings import get_text

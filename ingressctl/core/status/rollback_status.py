@@ -1,7 +1,5 @@
 """Record a rollback or a pending comparison where deployers look, and leave the service Ready."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

@@ -13,8 +13,6 @@ controller replica. The annotation is in one of four states:
 So None from `read` means that the routes are unknown, and () that there are none.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from functools import lru_cache
 from typing import Any
@@ -86,7 +84,7 @@ def _decode(text: str) -> tuple[Route, ...] | None:
     """Return the routes of a record, or None if it is invalid. One reconcile reads it often."""
     try:
         return msgspec.json.decode(compression.decompress(text), type=tuple[Route, ...])
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         return None
 
 

@@ -7,8 +7,6 @@ Reconcilers work on an ordinary status. `decode` overlays the annotations on KSe
 `encode` turns a desired status back into annotations.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any, NamedTuple
 
@@ -196,7 +194,7 @@ def _parse(obj: Raw) -> Status:
     """Return the published route status; empty if it is missing or malformed."""
     try:
         status = msgspec.json.decode(get_mapping(obj, "status", "annotations")[STATUS_ANNOTATION])
-    except (KeyError, TypeError, ValueError, RecursionError):
+    except KeyError, TypeError, ValueError, RecursionError:
         return {}
     return statuses.sanitize({**obj, "status": status}).get("status") or {}
 

@@ -1,7 +1,5 @@
 """Read hosts and weights from stored routes: route objects, and the record of xDS routes."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Container, Iterable, Iterator, Mapping
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Read from the status of a Deployment or Knative Service whether an update has finished."""
 
-from __future__ import annotations
-
 from datetime import datetime
 
 from ingressctl.api.formats.mappings import get_mapping, list_items

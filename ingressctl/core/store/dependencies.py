@@ -7,8 +7,6 @@ check for any object of a kind depends on the first being created and the last b
 Lookups that found nothing count too. One with a projection depends only on the results of that.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Hashable, Iterable, Iterator
 from typing import Any

@@ -1,7 +1,5 @@
 """An index of objects by label value, so that a label selector does not decode a whole kind."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from ingressctl.api.refs import Kind, Ref, labels_of

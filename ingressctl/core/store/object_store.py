@@ -4,8 +4,6 @@ Each update returns the dependents to re-queue. Objects are stored as JSON bytes
 tenth of the memory of dictionaries and a few microseconds to decode.
 """
 
-from __future__ import annotations
-
 import bisect
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Any, NamedTuple

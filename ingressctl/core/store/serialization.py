@@ -5,8 +5,6 @@ field types and extracts its name, version and controller. Dictionaries are buil
 reconciler reads the object.
 """
 
-from __future__ import annotations
-
 import sys
 from functools import cache
 from typing import Any
@@ -113,7 +111,7 @@ class ObjectScanner:
         """Wrap the JSON, or return None if it is invalid or needs full validation."""
         try:
             meta: _Metadata = self._decode(text).metadata
-        except (ValueError, RecursionError):
+        except ValueError, RecursionError:
             return None
         fields = bytes(meta.managedFields)
         text = _strip_managed_fields(fields, text)

@@ -1,7 +1,5 @@
 """The form in which the controller caches a Secret that nothing uses."""
 
-from __future__ import annotations
-
 from ingressctl.api.access.credentials import CACHED_DATA
 from ingressctl.api.refs import Raw
 

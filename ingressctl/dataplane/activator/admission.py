@@ -1,7 +1,5 @@
 """Take one request through a revision's queue and timeouts."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Callable
 from http import HTTPStatus

@@ -5,8 +5,6 @@ endpoint. The stream stays open until the response ends, so open streams are the
 Bodies never leave Envoy.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from functools import lru_cache
 from http import HTTPStatus

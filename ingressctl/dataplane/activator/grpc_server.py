@@ -3,8 +3,6 @@
 See "Dependencies" in docs/development/architecture.md for why it reads HTTP/2 frames itself.
 """
 
-from __future__ import annotations
-
 import asyncio
 import logging
 import struct

@@ -1,7 +1,5 @@
 """Choose the endpoint for a request."""
 
-from __future__ import annotations
-
 import math
 import random
 from collections.abc import Mapping, Sequence

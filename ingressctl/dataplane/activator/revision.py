@@ -1,7 +1,5 @@
 """Connect the requests of a revision under `up --run` to its throttler and its autoscaler."""
 
-from __future__ import annotations
-
 import asyncio
 import time
 from collections.abc import Sequence

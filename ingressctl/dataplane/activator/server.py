@@ -1,7 +1,5 @@
 """The activator of `up --run`, which also makes the scaling decisions."""
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 import itertools

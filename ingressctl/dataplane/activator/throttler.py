@@ -1,7 +1,5 @@
 """Assign requests to endpoints in arrival order, within each endpoint's concurrency limit."""
 
-from __future__ import annotations
-
 import asyncio
 import math
 import time

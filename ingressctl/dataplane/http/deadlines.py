@@ -4,8 +4,6 @@ A timer per call would add an eighth to the cost of a call. Instead, all deadlin
 twenty times a second, and the timer stops while there are none.
 """
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Callable
 from typing import Protocol

@@ -5,20 +5,14 @@ body can skip the parser. Only heads that the parser accepted as part of exactly
 message are cached.
 """
 
-from __future__ import annotations
-
-from typing import Generic, TypeVar
-
 from ingressctl.dataplane.http.interfaces import Headers
-
-T = TypeVar("T")
 
 HEAD_END = b"\r\n\r\n"
 MAX_ENTRIES, MAX_HEAD_BYTES = 256, 2048
 """Bounds on the cache, whose keys are controlled by the peer."""
 
 
-class HeadCache(Generic[T]):
+class HeadCache[T]:
     """Maps the bytes of a head to its body length and parsed form."""
 
     __slots__ = ("_entries",)

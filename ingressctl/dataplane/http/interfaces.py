@@ -5,8 +5,6 @@ The server passes a complete `Request` to a `RequestHandler`, which calls backen
 removed.
 """
 
-from __future__ import annotations
-
 from collections.abc import AsyncIterator, Sequence
 from typing import Literal, Protocol
 

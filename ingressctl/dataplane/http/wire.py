@@ -1,7 +1,5 @@
 """HTTP/1.1 wire format helpers shared by the server and the client."""
 
-from __future__ import annotations
-
 import http
 from collections.abc import AsyncIterator, Iterable
 

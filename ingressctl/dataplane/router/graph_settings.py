@@ -1,7 +1,5 @@
 """Derive the HTTP server's settings from a graph and the compatibility switches."""
 
-from __future__ import annotations
-
 from ingressctl.api.kserve.inferencegraphs import RouterTimeouts, Spec
 from ingressctl.api.switches import Switch
 from ingressctl.core.compat.differences import Compat

@@ -4,8 +4,6 @@ The real engine runs, but nothing is sent. Each stub returns a configured respon
 model server. Steps that target other graphs are simulated recursively.
 """
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 import itertools

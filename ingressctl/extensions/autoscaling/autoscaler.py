@@ -1,7 +1,5 @@
 """The autoscaler of one revision whose requests all pass through the activator."""
 
-from __future__ import annotations
-
 import math
 
 from ingressctl.api.knative.autoscaling import RPS

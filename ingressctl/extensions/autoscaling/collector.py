@@ -1,7 +1,5 @@
 """Combine the stats of a revision's activators and pods into its load."""
 
-from __future__ import annotations
-
 import math
 from collections.abc import Iterable
 from typing import NamedTuple
@@ -55,7 +53,9 @@ class Collector:
 
     def report(self, activator: str, usage: Usage, *, is_busy: bool) -> None:
         """Store an activator's usage, which applies until its next report."""
-        self._peaks[activator] = Usage(*map(max, usage, self._peaks.get(activator, usage)))
+        self._peaks[activator] = Usage(
+            *map(max, usage, self._peaks.get(activator, usage), strict=True)
+        )
         self.remove_activator(activator)
         if any(usage):
             self._latest[activator] = usage

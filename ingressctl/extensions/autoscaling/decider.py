@@ -1,7 +1,5 @@
 """Carry one revision's scaling decision from tick to tick, in a cluster."""
 
-from __future__ import annotations
-
 import math
 
 from ingressctl.core.results.scaling import Decision, ScalingSpec, ScalingState

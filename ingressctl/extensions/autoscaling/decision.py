@@ -3,8 +3,6 @@
 `recommend` derives a size from the load, and `apply_bounds` limits it. Both are pure.
 """
 
-from __future__ import annotations
-
 import math
 from typing import NamedTuple
 

@@ -3,8 +3,6 @@
 The owner of the replicas reports ready endpoints, and receives the desired scale.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from pathlib import Path
 from typing import Protocol

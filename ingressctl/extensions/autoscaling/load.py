@@ -1,7 +1,5 @@
 """Measure a revision's load and average it over the stable and panic windows."""
 
-from __future__ import annotations
-
 import math
 from dataclasses import dataclass, field
 from typing import NamedTuple

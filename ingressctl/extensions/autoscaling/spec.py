@@ -1,7 +1,5 @@
 """Resolve a revision's scaling settings from its annotations and config-autoscaler."""
 
-from __future__ import annotations
-
 import math
 
 from ingressctl.api.knative.autoscaler_config import MIN_TARGET, AutoscalerConfig

@@ -6,8 +6,6 @@ graph may be intended, so it waits for that decision. Any further restriction cl
 A step that the controller cannot judge opens no host, and closes none unless the step is new.
 """
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from ingressctl.api.formats.mappings import get_mapping, get_text

@@ -1,7 +1,5 @@
 """Record a graph's private or protected steps in its status."""
 
-from __future__ import annotations
-
 import hashlib
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """Find what is not meant to be public among the objects that a graph reaches."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from functools import partial

@@ -5,8 +5,6 @@ validates the KIngress, resolves conflicts, probes the gateways and writes the s
 reads its own ConfigMap and decides which objects and gateways serve the KIngress.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from typing import Protocol, runtime_checkable
 

@@ -3,8 +3,6 @@
 A built-in adapter is loaded when it is first needed. A plugin sets its own as `knative`.
 """
 
-from __future__ import annotations
-
 import pkgutil
 from collections.abc import Mapping
 from functools import cache

@@ -1,7 +1,5 @@
 """Find, keep and name the objects that a KIngress owns."""
 
-from __future__ import annotations
-
 from ingressctl.api.knative.ingresses import KIngress
 from ingressctl.api.knative.names import build_child_metadata
 from ingressctl.api.refs import Kind, Raw, annotations_of, kind_of, labels_of, ref_of

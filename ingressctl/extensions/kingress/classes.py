@@ -1,7 +1,5 @@
 """Select the ingress class of a Knative Service, Route or DomainMapping."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 
 from ingressctl.api.knative import ingresses

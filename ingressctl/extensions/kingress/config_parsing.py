@@ -1,9 +1,5 @@
 """Parse values in the ConfigMaps of Knative's adapters. Errors name the ConfigMap and the field."""
 
-from __future__ import annotations
-
-from typing import TypeVar
-
 import msgspec
 import yaml
 
@@ -12,10 +8,8 @@ from ingressctl.api.formats.messages import msgspec_errors
 from ingressctl.api.kserve.config.configmaps import ConfigError
 from ingressctl.api.refs import Kind, Ref
 
-T = TypeVar("T")
 
-
-def parse_yaml(text: str, shape: type[T], field: str) -> T:
+def parse_yaml[T](text: str, shape: type[T], field: str) -> T:
     """Return a YAML value as `shape`. `field` is ``CONFIGMAP: KEY``. Raises ConfigError."""
     try:
         return msgspec.convert(yaml.load(text, yaml.CSafeLoader), shape)

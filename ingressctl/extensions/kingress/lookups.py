@@ -1,7 +1,5 @@
 """Lookups that the KIngress source and several adapters share."""
 
-from __future__ import annotations
-
 from ingressctl.core.routing import knative_hosts
 from ingressctl.core.snapshot import Reader
 

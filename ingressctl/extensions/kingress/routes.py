@@ -1,7 +1,5 @@
 """Convert a KIngress to the provider-neutral route model."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 
 from ingressctl.api.knative import ingresses

@@ -5,8 +5,6 @@ host, so everything that applies to that host, from canaries to authentication, 
 model as well.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator
 
 from ingressctl.api import model_host as api

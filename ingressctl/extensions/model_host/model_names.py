@@ -3,8 +3,6 @@
 As with hosts, the object that serves a name keeps it. Otherwise the older object wins.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from contextlib import suppress
 

@@ -3,8 +3,6 @@
 Providers import this module, so it must not import the rest of the package.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from ingressctl.api.kserve.config import configmaps

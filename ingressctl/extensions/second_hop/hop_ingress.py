@@ -8,8 +8,6 @@ the hop does not change the spec, so a route that still bypasses Envoy would pas
 halves therefore get another version, and a probe passes only once both gateways have changed.
 """
 
-from __future__ import annotations
-
 import hashlib
 from collections.abc import Iterator
 from datetime import datetime

@@ -1,7 +1,5 @@
 """Split a route into the part for the outer gateway and the part for the second hop."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Literal
 

@@ -1,7 +1,5 @@
 """Decide whether an object's requests take the second hop, and when it can leave it."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from datetime import datetime
 

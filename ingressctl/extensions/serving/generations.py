@@ -5,8 +5,6 @@ the first revision would then stand for the latest template. A restored Configur
 records an offset in its status, together with its UID, because a status can be restored too.
 """
 
-from __future__ import annotations
-
 from ingressctl.api.formats.mappings import get_mapping, get_text
 from ingressctl.api.knative import keys
 from ingressctl.api.refs import Raw, labels_of, uid_of

@@ -1,7 +1,5 @@
 """The API resources of Knative Serving, and the Kubernetes resources that its reconcilers use."""
 
-from __future__ import annotations
-
 from ingressctl.core import kinds
 from ingressctl.core.kinds import Resource
 

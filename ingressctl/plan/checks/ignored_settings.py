@@ -4,8 +4,6 @@ A setting is anything that a user wrote in an input object or in a ConfigMap. No
 decides what is selected, so a new check reaches all commands.
 """
 
-from __future__ import annotations
-
 from collections.abc import Container, Iterable
 
 from ingressctl.api.refs import Ref

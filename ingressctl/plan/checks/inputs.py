@@ -4,8 +4,6 @@ The API server drops unknown fields and rejects unknown kinds, but offline they 
 Unserved API versions are reported by `admission_review`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from itertools import islice
 

@@ -1,7 +1,5 @@
 """Check the Knative Services that KServe's kinds generate against Knative's admission rules."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 
 from ingressctl.api.formats.mappings import get_mapping

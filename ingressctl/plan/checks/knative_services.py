@@ -1,7 +1,5 @@
 """Recognize the Services that Knative creates, which manifests do not include."""
 
-from __future__ import annotations
-
 from ingressctl.api.kserve.pins import route_pins
 from ingressctl.api.refs import Raw, Ref
 from ingressctl.core.kinds import KNATIVE_SERVICE

@@ -1,7 +1,5 @@
 """Recognize the rules whose order Gateway API leaves to each implementation."""
 
-from __future__ import annotations
-
 from ingressctl.core.kinds import HTTP_ROUTE
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.table import TableRule

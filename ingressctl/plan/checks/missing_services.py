@@ -1,7 +1,5 @@
 """Detect backend Services that do not exist (finding IC3307)."""
 
-from __future__ import annotations
-
 from ingressctl.api.refs import Ref
 from ingressctl.core.kinds import SERVICE
 from ingressctl.core.missing_objects import presence

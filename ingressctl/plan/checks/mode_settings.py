@@ -4,8 +4,6 @@ KServe builds the hosts of Standard-mode services, and Knative those of Knative-
 from its own ConfigMaps. Editing the wrong one is valid and changes nothing.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from urllib.parse import urlsplit
 

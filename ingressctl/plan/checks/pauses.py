@@ -3,8 +3,6 @@
 The simulation ignores pauses, so that a preview shows what will happen once the pause ends.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 
 from ingressctl.api.refs import Ref, owner_of, ref_of

@@ -1,7 +1,5 @@
 """Find rules of a virtual host whose requests are all matched by an earlier rule."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable, Iterator
 from typing import NamedTuple

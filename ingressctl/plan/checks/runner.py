@@ -3,8 +3,6 @@
 The result is sorted so that the output is deterministic.
 """
 
-from __future__ import annotations
-
 from collections.abc import Container, Iterable, Iterator, Mapping
 
 from ingressctl.api.records import replace

@@ -1,7 +1,5 @@
 """Check for a copy of KServe's ConfigMap in a namespace that KServe does not read."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from ingressctl.api.kserve import kserve_controller

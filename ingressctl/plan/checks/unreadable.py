@@ -1,7 +1,5 @@
 """Withdraw the findings that may follow only from what the user is not permitted to read."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable
 
 from ingressctl.api.refs import Kind, Ref

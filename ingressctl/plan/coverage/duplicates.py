@@ -1,7 +1,5 @@
 """Select the duplicate objects that are worth a finding."""
 
-from __future__ import annotations
-
 from collections.abc import Container, Iterable, Iterator
 
 from ingressctl.api.records import replace

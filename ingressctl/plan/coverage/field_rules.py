@@ -10,8 +10,6 @@ A pattern is a dotted path without list indexes, and covers everything below it:
 A field that no pattern covers is not checked. When a check starts to read a field, add it here.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Mapping
 from functools import lru_cache

@@ -1,7 +1,5 @@
 """The changes that are not checked, and the findings that report them."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """Flatten an object into its scalar fields, and find those that differ between two versions."""
 
-from __future__ import annotations
-
 import json
 from collections import Counter
 from collections.abc import Iterator, Sequence

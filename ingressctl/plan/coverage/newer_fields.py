@@ -3,8 +3,6 @@
 `field_rules` treats the whole spec of these kinds as evaluated, which applies only to known fields.
 """
 
-from __future__ import annotations
-
 from ingressctl.api.formats.messages import field_paths
 from ingressctl.api.refs import Raw, kind_of
 from ingressctl.api.schemas import knative_fields, unknown_fields

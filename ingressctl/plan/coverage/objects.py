@@ -1,7 +1,5 @@
 """Find the changes to objects that neither the checks nor the traffic report evaluate."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Container, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from functools import cached_property

@@ -1,7 +1,5 @@
 """Recognize the ConfigMap of a tunnel or reverse proxy that sends requests to models."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """Find what an object of any kind refers to, by the conventions of Kubernetes APIs."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping
 from typing import Any, Literal, NamedTuple

@@ -7,8 +7,6 @@ never goes from a gateway to its other routes, or from a route to its other back
 other applications out.
 """
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping

@@ -4,8 +4,6 @@ Each test here accepts more than the exact test that it precedes. A false positi
 only a simulation.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Iterable

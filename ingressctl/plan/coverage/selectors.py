@@ -1,7 +1,5 @@
 """Find the policies that start or stop selecting an object when its labels are edited."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from typing import Any, NamedTuple
 

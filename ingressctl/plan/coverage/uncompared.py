@@ -5,8 +5,6 @@ module lists the settings that act only through those, and the ones that cannot 
 `preview` names any other field, so a new setting is never taken for "No traffic changes".
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Iterable, Iterator

@@ -1,7 +1,5 @@
 """Find the changes to input whose objects are unknown, such as templates and remote charts."""
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict
 from collections.abc import Callable, Iterator, Mapping, Sequence

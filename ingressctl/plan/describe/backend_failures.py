@@ -3,8 +3,6 @@
 `describe`, `canary status`, `get routes` and `explain` all ask here, so that they agree.
 """
 
-from __future__ import annotations
-
 from ingressctl.api.formats.mappings import get_mapping, list_items
 from ingressctl.api.knative import keys, names, revision_overrides
 from ingressctl.api.refs import Raw, Ref, controller_of, ref_of, uid_of

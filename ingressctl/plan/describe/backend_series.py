@@ -1,7 +1,5 @@
 """Find the Prometheus series of the backends in an object's traffic splits."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from contextlib import suppress
 from datetime import UTC, datetime

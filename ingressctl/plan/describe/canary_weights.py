@@ -3,8 +3,6 @@
 This is cheap enough for every reconcile. `traffic_splits` reads the stored routes back instead.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Any, NamedTuple
 

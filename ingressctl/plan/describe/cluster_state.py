@@ -1,7 +1,5 @@
 """Check whether a controller runs, and which services are unready or will not become ready."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 
 from ingressctl.api.refs import (

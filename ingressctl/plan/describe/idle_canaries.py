@@ -3,8 +3,6 @@
 A canary that has failed is not awaited, so that a wait after `canary abort` ends.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

@@ -4,8 +4,6 @@ An object from a cluster is described as it is, and is reconciled once only to c
 object that exists only in manifests is described as it would be after reconciling.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping
 from datetime import datetime
 from typing import Any

@@ -1,7 +1,5 @@
 """Find the outages of ingressctl's own pods, during which a stored status proves nothing."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from ingressctl.api.formats.mappings import get_mapping

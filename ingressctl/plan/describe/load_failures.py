@@ -1,7 +1,5 @@
 """Read from an object's status why its model could not be downloaded or loaded."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from itertools import product
 

@@ -5,8 +5,6 @@ include its gateways. The root cause is the deepest object that is not ready, be
 only repeat its state.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping
 
 from ingressctl.api.kinds import KNATIVE_ROUTE

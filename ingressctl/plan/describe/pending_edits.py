@@ -3,8 +3,6 @@
 The status cannot show this, because its observedGeneration is that of a workload.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from datetime import datetime
 

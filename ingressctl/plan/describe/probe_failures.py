@@ -1,7 +1,5 @@
 """Explain a running pod that is not ready: which port is probed, and what the kubelet saw."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from ingressctl.api.formats.mappings import get_mapping

@@ -5,8 +5,6 @@ states. Kinds that report no readiness (VirtualService, Ingress, Service) are ne
 failing.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from itertools import dropwhile
 from typing import Any, Literal, NamedTuple

@@ -1,7 +1,5 @@
 """Report the size of each Knative revision, and the reason for it."""
 
-from __future__ import annotations
-
 from ingressctl.api.knative import keys
 from ingressctl.api.records import Record
 from ingressctl.api.refs import Raw, labels_of

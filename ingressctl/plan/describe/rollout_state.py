@@ -1,7 +1,5 @@
 """Report how far a traffic change has progressed."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from ingressctl.api.formats.mappings import get_mapping, get_text, list_items

@@ -3,8 +3,6 @@
 The rows come from all routing objects in the snapshot, not only the generated ones.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterable, Iterator
 

@@ -1,7 +1,5 @@
 """List the hosts and headers that select a service's tags, with a request for each."""
 
-from __future__ import annotations
-
 import shlex
 from collections.abc import Container, Iterable, Iterator, Mapping
 from datetime import datetime

@@ -5,8 +5,6 @@ a gateway accepted. In Knative mode, they come from each Knative Service's `spec
 `status.traffic`, or from those of its Route if a rollout plan has pinned it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping
 from contextlib import suppress
 from typing import Any

@@ -1,7 +1,5 @@
 """Find why the new pods of a Deployment fail while its old pods keep the owner Ready."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 
 from ingressctl.core.kinds import DEPLOYMENT

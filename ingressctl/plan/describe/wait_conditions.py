@@ -6,8 +6,6 @@ progress deadline. A missing image, node, runtime or gateway is not terminal, no
 object that is being deleted.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from typing import Literal

@@ -3,8 +3,6 @@
 The route tables assume that an unknown gateway accepts every host, because files rarely have it.
 """
 
-from __future__ import annotations
-
 from http import HTTPStatus
 
 from ingressctl.api.records import replace

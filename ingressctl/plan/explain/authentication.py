@@ -1,12 +1,9 @@
 """Decide whether the built-in gateway accepts a request's credentials. No result contains a key."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Mapping
 from datetime import datetime
 from http import HTTPStatus
-from typing import TypeVar
 
 from ingressctl.api.access import claims, credentials
 from ingressctl.api.access.credentials import CredentialsError
@@ -16,8 +13,6 @@ from ingressctl.core.access import policy
 from ingressctl.core.missing_objects import presence
 from ingressctl.core.model import Access
 from ingressctl.core.snapshot import Reader
-
-T = TypeVar("T")
 
 _BEARER = "Bearer "
 _DENIED = int(HTTPStatus.UNAUTHORIZED)
@@ -96,7 +91,9 @@ def _check_token(access: Access, bearer: str, reader: Reader, now: datetime) -> 
     return Authentication(access, 0, client and f"{jwt.client_prefix}{client}", detail)
 
 
-def _read_secret(access: Access, name: str, parse: Callable[[Raw], T], reader: Reader) -> T | None:
+def _read_secret[T](
+    access: Access, name: str, parse: Callable[[Raw], T], reader: Reader
+) -> T | None:
     """Return None if the Secret may exist but is not in the input. Raises CredentialsError."""
     ref = policy.get_secret_ref(access, name)
     secret = reader.get(ref)

@@ -1,7 +1,5 @@
 """Recover the role of a backend that was read from a route object, which does not record it."""
 
-from __future__ import annotations
-
 from ingressctl.core.calls import backends
 from ingressctl.core.model import Role, Service
 from ingressctl.core.snapshot import Reader

@@ -1,7 +1,5 @@
 """Decide whether a request fails before HTTP, because its gateway has no listener for it."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """Decide whether a trace that ends in a 404 proves a fault, or only shows an incomplete input."""
 
-from __future__ import annotations
-
 from ingressctl.api.formats.mappings import get_text
 from ingressctl.api.formats.network import urls
 from ingressctl.api.kserve import inferenceservices

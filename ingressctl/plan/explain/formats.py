@@ -1,7 +1,5 @@
 """Format a request trace as text or JSON."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from typing import Any
 

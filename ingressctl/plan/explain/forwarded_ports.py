@@ -3,8 +3,6 @@
 Its URL has the port that the client connects to, which says nothing about the gateway's own.
 """
 
-from __future__ import annotations
-
 from ingressctl.api.records import replace
 from ingressctl.core.table import Request
 from ingressctl.plan.explain.gateway_selection import DEFAULT_PORTS

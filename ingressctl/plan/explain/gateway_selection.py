@@ -1,7 +1,5 @@
 """Select the gateways at which a request is traced."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 
 from ingressctl.api.records import replace

@@ -1,7 +1,5 @@
 """Find the InferenceGraphs that a request reaches and resolve their step URLs."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from contextlib import suppress
 from typing import TYPE_CHECKING

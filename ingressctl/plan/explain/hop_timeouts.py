@@ -1,7 +1,5 @@
 """Determine the timeout of each hop on a request's path."""
 
-from __future__ import annotations
-
 from ingressctl.api.formats.go.durations import parse_seconds
 from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.knative import serving_config

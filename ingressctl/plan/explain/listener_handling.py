@@ -1,7 +1,5 @@
 """Match a request as a gateway does, after its listener has normalized or rejected it."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from http import HTTPStatus
 

@@ -3,8 +3,6 @@
 Any other Service that the input lacks may come from another repository.
 """
 
-from __future__ import annotations
-
 from typing import Literal
 
 from ingressctl.api.formats.messages import spelling

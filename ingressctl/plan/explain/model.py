@@ -1,7 +1,5 @@
 """The result of tracing a request: one attempt per gateway, each with its branches."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Mapping
 
 from ingressctl.api.records import Record, replace

@@ -4,8 +4,6 @@ No route can match on the body. Clients either send the header, or an extension 
 copies the body's `model` into it before the route is chosen.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """Trace a request to the model host, whose body selects the service."""
 
-from __future__ import annotations
-
 import json
 
 from ingressctl.api import model_host as api
@@ -24,7 +22,7 @@ def read_model(body: bytes) -> str:
     try:
         text = body.decode("utf-8", "surrogatepass")
         document = json.loads(text, object_pairs_hook=_Members, parse_int=float)
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         document = None
     if not isinstance(document, _Members):
         raise InvalidBodyError("is not a valid JSON object")

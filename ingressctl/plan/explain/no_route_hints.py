@@ -4,8 +4,6 @@ A trace reconciles only the services relevant to the request. This module runs a
 reconciles all services in the input, and the stored ones that the host resembles.
 """
 
-from __future__ import annotations
-
 import difflib
 import re
 from collections.abc import Iterator, Mapping, Set

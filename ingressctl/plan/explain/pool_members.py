@@ -1,7 +1,5 @@
 """Find the InferencePool behind a backend, its pods and those of its endpoint picker."""
 
-from __future__ import annotations
-
 from ingressctl.api import inference_pools
 from ingressctl.api.inference_pools import Pool
 from ingressctl.api.refs import Ref

@@ -3,8 +3,6 @@
 The route tables ignore that port, because a gateway's Service maps it to the one of a listener.
 """
 
-from __future__ import annotations
-
 from ingressctl.api.formats.mappings import get_mapping, get_text, list_items
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Ref, is_alias

@@ -6,8 +6,6 @@ named one, and `walker` follows it from there. Nothing is reconciled here, so ca
 simulation first.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from datetime import UTC, datetime
 

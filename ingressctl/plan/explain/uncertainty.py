@@ -1,7 +1,5 @@
 """Detect when a gateway's answer depends on something that is not modelled."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import suppress
 

@@ -4,8 +4,6 @@ This is the only code that follows hops. `explain` and `check` describe the resu
 (`tracer`), and the traffic report sums it up (`traffic.routing_state`), so they cannot disagree.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from functools import cache
 from http import HTTPStatus

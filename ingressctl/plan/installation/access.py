@@ -1,7 +1,5 @@
 """List the requests that an installed controller must be allowed to make."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 
 from ingressctl.core.settings import Settings

@@ -1,7 +1,5 @@
 """Find the chart's controller Deployments and read their flags."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Iterable, Iterator, Sequence
 from typing import get_args

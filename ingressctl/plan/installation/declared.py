@@ -1,7 +1,5 @@
 """Find the controllers that manifests install: as Deployments, Helm releases or remote bases."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 

@@ -1,7 +1,5 @@
 """Recognize Knative Serving's own controller and autoscalers by the Leases that they hold."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from datetime import datetime, timedelta
 

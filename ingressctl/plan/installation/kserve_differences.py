@@ -4,8 +4,6 @@ Only the manifests are read. Simulating both controllers would double the time o
 would always find details such as retries, which `preview --compat` can attribute.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import suppress
 

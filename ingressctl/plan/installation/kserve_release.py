@@ -1,7 +1,5 @@
 """Find out which release of KServe a cluster runs, from its Deployment or its writes."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from itertools import islice
 

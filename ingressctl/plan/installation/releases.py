@@ -3,8 +3,6 @@
 Each release has its own configuration, gateway and activator, so it is simulated on its own.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Sequence
 from itertools import filterfalse
 

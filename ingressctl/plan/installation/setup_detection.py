@@ -4,8 +4,6 @@ The controllers' Deployments are the best evidence. A tenant may not see them, a
 namespace lacks them, so what the controllers have written to the services counts next.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Container, Iterable, Sequence
 from itertools import islice

@@ -1,7 +1,5 @@
 """Recognize the clean-up after a move: a controller loses a provider that nothing uses."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from ingressctl.api.refs import Ref, controller_ref

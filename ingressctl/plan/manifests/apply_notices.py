@@ -1,7 +1,5 @@
 """Name the fields of a model that another writer has set, and that an apply may not reset."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Any
 

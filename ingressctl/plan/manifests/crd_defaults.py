@@ -5,8 +5,6 @@ tables, a default would look like a field that the next apply removes. A test co
 CRDs. Fields are listed by name alone, because one that has no default elsewhere is required there.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

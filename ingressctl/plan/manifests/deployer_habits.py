@@ -1,7 +1,5 @@
 """What Argo CD and Flux do differently from a plain apply, as far as a stored object shows it."""
 
-from __future__ import annotations
-
 from ingressctl.api.refs import Raw, annotations_of, labels_of
 from ingressctl.core.drift import managed_fields
 

@@ -1,7 +1,5 @@
 """Decode manifests as editors and shells save them, and find characters that look like spaces."""
 
-from __future__ import annotations
-
 import json
 import re
 from contextlib import suppress

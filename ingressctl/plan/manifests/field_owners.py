@@ -1,7 +1,5 @@
 """Split a stored object by its managedFields into the parts that each field manager has written."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping
 from functools import reduce
 from typing import Any, NamedTuple

@@ -1,7 +1,5 @@
 """Read the `valuesFrom` entries of Flux's HelmRelease."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator, Sequence
 from typing import NamedTuple

@@ -4,8 +4,6 @@ A file that was meant as a manifest must not be skipped because it is broken: wi
 services would count as deleted.
 """
 
-from __future__ import annotations
-
 import os.path
 import re
 from collections.abc import Collection, Iterator, Mapping

@@ -1,7 +1,5 @@
 """The syntax of Helm's --set and --set-string."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from typing import Any, NamedTuple

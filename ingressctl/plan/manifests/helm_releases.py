@@ -4,8 +4,6 @@ That is Flux's HelmRelease, k3s's HelmChart, a source of an Argo CD Application,
 kustomization's `helmCharts`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field
 from typing import Any

@@ -4,8 +4,6 @@ A layer is a mapping, a YAML document or an `Assignment`. Helm itself gets the l
 that is rendered, and `merge` combines them for any other.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from typing import Any

@@ -3,8 +3,6 @@
 The operator copies ``spec.config.NAME`` or ``spec.config.config-NAME`` into ``config-NAME``.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from ingressctl.api.formats.mappings import format_scalar

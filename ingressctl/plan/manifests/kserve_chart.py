@@ -4,8 +4,6 @@ The chart itself is in a registry, and offline commands download nothing. This m
 repeats the few lines of its templates that decide routes.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """Find out how a stored object was last applied. The next apply is assumed to work the same way."""
 
-from __future__ import annotations
-
 from enum import Enum, auto
 from typing import Any
 

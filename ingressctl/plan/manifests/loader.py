@@ -4,8 +4,6 @@ Multi-document files and `List` objects are supported. Parsing continues after a
 so that one run reports every error.
 """
 
-from __future__ import annotations
-
 import re
 import zlib
 from collections.abc import Callable, Iterator, Mapping
@@ -516,7 +514,7 @@ def _find_value(obj: Any, path: FieldPath) -> Any:
     try:
         for step in path:
             obj = obj[step]
-    except (LookupError, TypeError):
+    except LookupError, TypeError:
         return None
     return obj
 

@@ -5,8 +5,6 @@ time, owners and status come from the base unless the manifest sets them. Object
 namespace get the default one.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from datetime import datetime

@@ -1,7 +1,5 @@
 """Follow the controller references in a snapshot, which may form a cycle."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 
 from ingressctl.api.refs import Ref, controller_ref, owner_of, ref_of

@@ -4,8 +4,6 @@ A patch for a remote base and the values of KServe's chart leave the other keys 
 installed. Knative ships its ConfigMaps without settings, so a patch for one of them is complete.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Mapping, Sequence
 from typing import Any

@@ -4,8 +4,6 @@ Each sets the manifest's fields, removes those that it applied before and the ma
 and leaves the rest alone. Server-side apply also leaves a field that has a second owner.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from typing import Any
 
@@ -194,7 +192,7 @@ def _has_extra_list(stored: Any, written: Any) -> bool:
         fields = get_mapping(written)
         return any(_has_extra_list(value, fields.get(key)) for key, value in stored.items())
     if isinstance(stored, list) and isinstance(written, list):
-        return any(map(_has_extra_list, stored, written))
+        return any(map(_has_extra_list, stored, written, strict=False))
     return isinstance(stored, list) and bool(stored)
 
 
@@ -202,7 +200,7 @@ def _is_subset(part: Any, whole: Any) -> bool:
     if isinstance(part, dict) and isinstance(whole, dict):
         return all(_is_subset(value, whole.get(key)) for key, value in part.items())
     if isinstance(part, list) and isinstance(whole, list):
-        return len(part) == len(whole) and all(map(_is_subset, part, whole))
+        return len(part) == len(whole) and all(map(_is_subset, part, whole, strict=False))
     if whole is None:
         return part in (None, [], "")  # the API server omits these from built-in kinds
     return part is None or whole in (part, str(part))  # quantities are stored as strings

@@ -1,7 +1,5 @@
 """Parse and merge other tools' YAML, which nothing has validated."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import suppress
 from functools import lru_cache

@@ -1,7 +1,5 @@
 """Find and substitute ``${VAR}``, as used by envsubst and by Flux's ``postBuild``."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping
 from fnmatch import fnmatchcase

@@ -5,8 +5,6 @@ path without one list item. So the comment of `spec.canary[blue].predictor.model
 `spec.predictor.model`.
 """
 
-from __future__ import annotations
-
 import re
 from bisect import bisect
 from collections import Counter

@@ -5,8 +5,6 @@ values are rewritten. The result is parsed again and rejected unless it has the 
 `yaml_comments` keeps the comments of values that move.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Callable

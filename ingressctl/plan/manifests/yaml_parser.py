@@ -6,8 +6,6 @@ nodes, which is about twice as fast as PyYAML's constructor and detects duplicat
 alias expansion and nesting are rejected.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass, field
@@ -82,7 +80,7 @@ class _RedefiningLoader(Composer, _Loader):
         _Loader.__init__(self, data)
         Composer.__init__(self)
 
-    def compose_node(self, parent: yaml.Node | None, index: int) -> yaml.Node | None:
+    def compose_node(self, parent: yaml.Node | None, index: yaml.Node | int | None) -> yaml.Node:
         event: Any = self.peek_event()
         if not isinstance(event, yaml.AliasEvent):
             self.anchors.pop(event.anchor, None)

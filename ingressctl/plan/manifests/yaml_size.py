@@ -4,8 +4,6 @@ PyYAML needs about 300 bytes for each value of a document before any of it can b
 events need no memory, and reading them can stop early. Only long documents are scanned.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """Parse YAML or JSON into nodes that record their position and style in the text."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from dataclasses import dataclass, field

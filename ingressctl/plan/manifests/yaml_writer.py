@@ -4,8 +4,6 @@ PyYAML's emitter is too slow for thousands of objects and cannot provide the pat
 need. Strings are quoted whenever they could be misread.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Mapping

@@ -7,8 +7,6 @@ then tested on all other changes at once, so a thousand changes with the same ca
 runs.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from typing import Any
 

@@ -5,8 +5,6 @@ services read a ConfigMap, are nested in that section. Only the parts that ingre
 (`Settings.write`) are shown, and a change can list the compatibility switches that cause it.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Iterator, Mapping
 from datetime import datetime

@@ -4,8 +4,6 @@ A Knative Service generates objects that are reconciled in turn. A preview shows
 the Service, or below the InferenceService that owns it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Container, Iterator
 from itertools import takewhile
 

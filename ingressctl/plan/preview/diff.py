@@ -4,8 +4,6 @@ List items are matched by identity (rules by match, backends by name, conditions
 inserting a rule shows as a single change.
 """
 
-from __future__ import annotations
-
 import json
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence

@@ -1,7 +1,5 @@
 """List the changed fields of an object with their old and new values, for a reader."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping
 from typing import Any, Literal

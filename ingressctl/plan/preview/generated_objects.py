@@ -1,7 +1,5 @@
 """Diff and list the generated objects of the parts that ingressctl manages (`Settings.write`)."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from ingressctl.api.refs import Raw, Ref, controller_ref, kind_of, ref_of, uid_of

@@ -1,7 +1,5 @@
 """Predict a change once, and record which objects it edits and which owners it affects."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Sequence
 from datetime import datetime
 

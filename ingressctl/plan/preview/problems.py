@@ -1,7 +1,5 @@
 """Collect the findings and the reconcile errors of the owners that a change affects."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from ingressctl.api.formats.mappings import get_mapping

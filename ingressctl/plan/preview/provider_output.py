@@ -4,8 +4,6 @@ The comparison is semantic: both outputs are parsed into route tables and diffed
 that a provider cannot express are reported as findings.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping
 from datetime import datetime
 

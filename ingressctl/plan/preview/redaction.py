@@ -3,8 +3,6 @@
 These fields would otherwise bury the lines that actually changed.
 """
 
-from __future__ import annotations
-
 import base64
 from collections.abc import Collection, Mapping
 from typing import Any

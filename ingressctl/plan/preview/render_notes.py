@@ -1,7 +1,5 @@
 """Explain why the output of `render` lacks a route, a split or the effect of a setting."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from ingressctl.api.formats.mappings import get_text

@@ -4,8 +4,6 @@ Only the running autoscaler knows the load, and the user may not be allowed to r
 Endpoints, so a simulation cannot predict these fields of an object that is already in a cluster.
 """
 
-from __future__ import annotations
-
 from ingressctl.api.refs import Raw, controller_ref, kind_of
 from ingressctl.extensions.serving import resources
 from ingressctl.plan.manifests import overlay

@@ -6,8 +6,6 @@ Protocol) or OpenAI. For gRPC, the host and method are shown instead.
 Each request is traced through the generated routes and omitted if it reaches no backend.
 """
 
-from __future__ import annotations
-
 from collections.abc import Container, Iterator, Mapping
 from datetime import UTC, datetime
 from urllib.parse import urlsplit

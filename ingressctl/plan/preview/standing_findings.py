@@ -3,8 +3,6 @@
 Such a finding is normally not the author's problem. It becomes theirs if it blocks their edit.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from datetime import datetime
 

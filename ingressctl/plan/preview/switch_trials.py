@@ -1,7 +1,5 @@
 """Choose the changes that compatibility switches may explain, and simulate other switches."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from functools import partial
 from typing import Literal

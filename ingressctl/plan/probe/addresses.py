@@ -1,7 +1,5 @@
 """The addresses to which probes go, and how --gateway replaces them."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """Ask `explain` and `check` why a probe went wrong. A healthy run pays for neither."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Container, Iterable, Iterator
 from datetime import datetime
 from functools import cached_property

@@ -1,7 +1,5 @@
 """Find the addresses at which clients reach the gateways, and the Services for a port-forward."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 
 from ingressctl.api.formats.mappings import get_list, get_mapping, get_text, list_items

@@ -1,7 +1,5 @@
 """Predict how an address treats a probe, from the route tables and the policies."""
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict
 from collections.abc import Collection, Iterator

@@ -4,8 +4,6 @@ Each address is also asked for a host that has no route. Its *control* responses
 gateway's own 404 page, or its default backend, looks like.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Collection
@@ -209,7 +207,7 @@ def _parse_object(response: Response) -> Raw:
     """Return the body if it is a JSON object, and otherwise an empty one."""
     try:
         body = json.loads(response.content)
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         return {}
     return body if isinstance(body, dict) else {}
 

@@ -1,7 +1,5 @@
 """Pair each URL with each address and scheme, and predict the response from the routes."""
 
-from __future__ import annotations
-
 import math
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from itertools import compress

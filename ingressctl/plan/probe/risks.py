@@ -1,7 +1,5 @@
 """Decide whether a probe could wake a model or run a graph."""
 
-from __future__ import annotations
-
 from ingressctl.api.admission import modes
 from ingressctl.api.admission.scaling import CLASS_ANNOTATION
 from ingressctl.api.formats.mappings import get_mapping, get_text, list_items

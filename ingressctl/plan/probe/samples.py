@@ -1,7 +1,5 @@
 """Decide how many requests a URL gets, and sum up their observations."""
 
-from __future__ import annotations
-
 import math
 from collections import Counter
 from collections.abc import Mapping, Sequence

@@ -1,7 +1,5 @@
 """Find the URLs that private services would have, by reconciling public copies of them."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable
 from datetime import datetime
 

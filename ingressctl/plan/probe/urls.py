@@ -1,7 +1,5 @@
 """List the URLs to probe: those that services publish, and those that must stay closed."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator
 from contextlib import suppress

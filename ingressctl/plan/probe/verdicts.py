@@ -1,7 +1,5 @@
 """Compare what the probes observed with what was expected, and with each other."""
 
-from __future__ import annotations
-
 from collections.abc import Container, Iterable, Iterator, Mapping, Sequence
 from http import HTTPStatus
 from typing import Literal, NamedTuple
@@ -46,7 +44,7 @@ def judge(
     plan: Plan, observed: Sequence[Observation], causes: Causes, reader: Reader
 ) -> list[Result]:
     """Return a result for each probe that was sent, or that should have been."""
-    pairs = list(map(Result, plan.probes, observed))
+    pairs = list(map(Result, plan.probes, observed, strict=False))
     by_address: dict[Address, list[Result]] = {}
     for pair in pairs:
         by_address.setdefault(pair.probe.address, []).append(pair)

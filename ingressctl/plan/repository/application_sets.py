@@ -4,8 +4,6 @@ Placeholders of other generators and of template functions are left unresolved. 
 in only the destination cluster, so the Application's source can still be built.
 """
 
-from __future__ import annotations
-
 import json
 import os.path
 import re

@@ -1,7 +1,5 @@
 """Resolve what Argo CD resolves in a source before it runs a tool: defaults, variables, globs."""
 
-from __future__ import annotations
-
 import copy
 import os.path
 import re

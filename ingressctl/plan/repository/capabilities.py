@@ -5,8 +5,6 @@ render. The objects that differ between them are unknown. Any other question, su
 leaves all of its template unknown.
 """
 
-from __future__ import annotations
-
 import io
 import re
 import zlib

@@ -4,8 +4,6 @@ Helm never sees the repository. Local dependencies are placed inside the copy, a
 have to be downloaded are recorded, so that the rest of the chart can still be rendered.
 """
 
-from __future__ import annotations
-
 import json
 import os.path
 import re

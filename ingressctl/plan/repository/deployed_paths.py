@@ -1,7 +1,5 @@
 """Find the files that a deployer reads, and the kustomization that its controller builds."""
 
-from __future__ import annotations
-
 import os.path
 from collections.abc import Iterator, Mapping, Sequence
 from pathlib import PurePath

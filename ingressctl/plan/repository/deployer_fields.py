@@ -4,8 +4,6 @@ A table maps the path of a mapping, without list indexes, to the fields that it 
 content of a field that has no entry of its own is passed on whole, or has no effect.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from typing import Any
 

@@ -3,8 +3,6 @@
 Every setting is applied, is known to leave the objects alone, or keeps a change from being checked.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator, Mapping
 from functools import lru_cache

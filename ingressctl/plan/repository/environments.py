@@ -6,8 +6,6 @@ them apart. A path without any such component belongs to every environment. Dest
 and the folders directly below ``clusters``, are environments too.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator, Sequence
 from itertools import chain, pairwise

@@ -5,8 +5,6 @@ rewritten, and from which plugins and remote bases are removed. A build therefor
 uses no network and reads no other file, although bases may lie anywhere, as Flux allows.
 """
 
-from __future__ import annotations
-
 import json
 import os.path
 import re

@@ -4,8 +4,6 @@ A unit is a kustomization or a chart that no other includes, a path that Flux or
 a manifest that belongs to none of them.
 """
 
-from __future__ import annotations
-
 import hashlib
 import os.path
 import re

@@ -5,8 +5,6 @@ so every patch gets a target. Installations set their domain by patching KServe'
 ConfigMaps, so an empty stand-in is added for each of those that a patch names.
 """
 
-from __future__ import annotations
-
 import json
 import os.path
 import re

@@ -1,7 +1,5 @@
 """Read the patches of a collected kustomization."""
 
-from __future__ import annotations
-
 import os.path
 from collections.abc import Iterator, Mapping
 from typing import Any, NamedTuple

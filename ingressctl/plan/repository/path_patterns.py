@@ -1,7 +1,5 @@
 """Match relative paths against the patterns of Argo CD and of Flux's ``.sourceignore``."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from fnmatch import fnmatchcase

@@ -5,8 +5,6 @@ routes name one of its objects or the namespace of its policies, or may have mea
 Services.
 """
 
-from __future__ import annotations
-
 import json
 import os.path
 import re

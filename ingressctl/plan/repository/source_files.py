@@ -1,7 +1,5 @@
 """Find the files that a change touches, so that a finding can name one of them."""
 
-from __future__ import annotations
-
 import os.path
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass

@@ -4,8 +4,6 @@ The Git remote decides if a deployer names it. Mirrors and forks have other URLs
 evidence is Flux's bootstrap source, and then the number of paths that exist here.
 """
 
-from __future__ import annotations
-
 import os.path
 import re
 from collections import defaultdict

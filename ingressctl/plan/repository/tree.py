@@ -1,7 +1,5 @@
 """The interface to the files of a repository, in the work tree or at a commit."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Protocol
 

@@ -1,7 +1,5 @@
 """Describe the input whose objects are unknown, so that a change to it can still be noticed."""
 
-from __future__ import annotations
-
 import json
 import os.path
 import re

@@ -1,7 +1,5 @@
 """Find the ConfigMaps and Secrets from which Flux takes variables and chart values."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Collection, Iterator, Sequence
 from dataclasses import dataclass, field

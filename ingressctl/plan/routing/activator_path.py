@@ -1,7 +1,5 @@
 """Determine whether requests to a Knative revision pass through the activator."""
 
-from __future__ import annotations
-
 from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.knative import autoscaler_config
 from ingressctl.api.knative.autoscaling import Annotations

@@ -3,8 +3,6 @@
 A pod's resolver expands ``name.ns`` and ``name.ns.svc``, so both short forms are accepted.
 """
 
-from __future__ import annotations
-
 from ingressctl.api.formats.mappings import get_text
 from ingressctl.api.kserve.derived_names import ALIAS_SUFFIX
 from ingressctl.api.refs import Ref

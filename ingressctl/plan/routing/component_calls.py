@@ -4,8 +4,6 @@ No route describes that call. The component makes a new request to its `--predic
 the client's headers, unless a transformer declares that it forwards the tag header.
 """
 
-from __future__ import annotations
-
 from contextlib import suppress
 
 from ingressctl.api import calls

@@ -1,7 +1,5 @@
 """Describe the pods at both ends of a connection: a gateway's, and those behind a Service."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from typing import NamedTuple
 

@@ -4,8 +4,6 @@ A prediction has only the objects of the cluster. This module adds the routes th
 gateway receives over xDS, which no object holds, and the reasons why an input got no routes.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from datetime import datetime
 

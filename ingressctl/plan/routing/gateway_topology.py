@@ -4,8 +4,6 @@ A request routed to a gateway's Service continues at that gateway. The mapping c
 and Knative configuration, and from Services that share an Istio Gateway's selector.
 """
 
-from __future__ import annotations
-
 from collections.abc import Container, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Literal

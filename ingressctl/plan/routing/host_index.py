@@ -4,8 +4,6 @@ An object can affect a request only if it lists the host, a matching wildcard, o
 of unknown kinds match every host.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from typing import Any
 

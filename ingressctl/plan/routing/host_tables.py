@@ -5,8 +5,6 @@ so the cost of a trace does not grow with the number of services. If many wildca
 parsed again for each of many hosts, those hosts share one table of all objects instead.
 """
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping

@@ -1,7 +1,5 @@
 """Read the routes of the KIngresses in a snapshot, and move KIngresses to another provider."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Container, Iterator, Mapping
 from datetime import UTC, datetime
 

@@ -1,7 +1,5 @@
 """Find the pods that a selector matches, among the workloads of a snapshot."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 from itertools import zip_longest

@@ -5,8 +5,6 @@ or Knative's ConfigMaps. `sources.knative.prediction` supplies the objects in bo
 the route tables are the same as after a simulation of all of Serving.
 """
 
-from __future__ import annotations
-
 from collections.abc import Container, Iterable, Iterator, Mapping
 
 from ingressctl.api.records import Record

@@ -4,8 +4,6 @@ Both hops of Knative mode are included: the InferenceService's route ends at the
 where the Knative Service's traffic split selects a revision.
 """
 
-from __future__ import annotations
-
 from collections.abc import Container, Iterable, Iterator, Mapping
 from datetime import UTC, datetime
 from functools import lru_cache

@@ -1,7 +1,5 @@
 """List the hosts and paths at which public gateways forward to an InferenceService or graph."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from itertools import product
 

@@ -1,7 +1,5 @@
 """Find the names of the services that user-written routes may forward to."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from itertools import combinations
 

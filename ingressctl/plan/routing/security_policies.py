@@ -1,7 +1,5 @@
 """Find the SecurityPolicy with which Envoy Gateway guards a rule."""
 
-from __future__ import annotations
-
 from ingressctl.api.refs import Raw, Ref, kind_of, ref_of
 from ingressctl.core.kinds import HTTP_ROUTE
 from ingressctl.core.snapshot import Reader

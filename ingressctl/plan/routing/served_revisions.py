@@ -4,8 +4,6 @@ A manifest describes only the latest revision. `up` passes the state that it ser
 edit of the model creates the next revision and canaryTrafficPercent can split between the two.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from datetime import datetime
 

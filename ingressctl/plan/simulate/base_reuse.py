@@ -6,8 +6,6 @@ controller decides what to requeue. The answers are checked before the other own
 and again afterward, because those may write something that a kept owner has read.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from datetime import datetime
 from itertools import takewhile

@@ -6,8 +6,6 @@ key. The result is treated as an input manifest, so it appears in the diff. If
 inferenceservice-config does not exist, the override is applied to KServe's defaults.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterable, Mapping
 from typing import Any

@@ -5,8 +5,6 @@ stored them. Routes already in the directory are kept, and unowned ones are adop
 that would generate them. Objects exported from a cluster (with a UID or status) are not changed.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from datetime import datetime
 

@@ -4,8 +4,6 @@ This runs the same admission as the webhook. If an object is rejected, its versi
 snapshot is kept. Where the cluster has judged an object itself, its verdict counts.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping
 from typing import NamedTuple
 

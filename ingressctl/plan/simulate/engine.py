@@ -5,8 +5,6 @@ objects whose inputs did not change. `preview`, `render`, `check` and `up` run t
 controller calls `reconcile_one` for one object at a time.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Container, Hashable, Iterable, Iterator, Mapping
 from dataclasses import dataclass
 from datetime import datetime

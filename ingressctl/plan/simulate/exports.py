@@ -4,8 +4,6 @@ The prediction for such an object rests on assumptions, such as the default doma
 what the cluster really reported, so the status wins where the two disagree.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from ingressctl.api.formats.mappings import get_mapping, get_text

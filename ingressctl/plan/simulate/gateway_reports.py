@@ -1,7 +1,5 @@
 """Mark the status of a stored route as outdated if a change may alter the gateway's verdict."""
 
-from __future__ import annotations
-
 from collections.abc import Set
 
 from ingressctl.api.formats.mappings import list_items

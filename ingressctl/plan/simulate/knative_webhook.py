@@ -1,7 +1,5 @@
 """Play Knative's webhook for the Services that KServe's kinds generate."""
 
-from __future__ import annotations
-
 from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.knative import serving_config
 from ingressctl.api.knative.admission import fields

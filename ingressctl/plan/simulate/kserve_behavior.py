@@ -5,8 +5,6 @@ that no switch covers, and which this module undoes: they act on ingressctl's an
 copying them to the pods, and a stop deletes the leftovers of removed components.
 """
 
-from __future__ import annotations
-
 from datetime import datetime
 
 from ingressctl.api import deployer_metadata

@@ -4,8 +4,6 @@ KServe's stored workloads may come from another release, or from runtimes that t
 prediction is therefore compared with the prediction before the change, never with what is stored.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from datetime import datetime
 from functools import partial

@@ -5,8 +5,6 @@ service is also predicted unchanged. If that does not give its stored routes, th
 change is not trusted either, and the stored routes are kept.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from datetime import datetime
 

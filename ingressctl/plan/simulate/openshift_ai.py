@@ -4,8 +4,6 @@ Its own controller keeps an OpenShift Route for each service that is labeled `ex
 annotation puts a proxy that requires a token into the model's pods.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from ingressctl.api.formats.mappings import get_mapping, get_text

@@ -4,8 +4,6 @@ The inputs are admitted, they and the objects that depend on them are reconciled
 they start become ready. Everything else stays as it is stored.
 """
 
-from __future__ import annotations
-
 from collections.abc import Container, Iterator, Mapping, Set
 from datetime import datetime
 

@@ -1,7 +1,5 @@
 """Predict the status that Kubernetes and Knative give a workload once its new pods are ready."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from ingressctl.api.formats.mappings import get_mapping, get_text
@@ -124,7 +122,7 @@ def predict_url(obj: Raw, reader: Reader, tag: str = "") -> str:
     """Return the URL of a Knative Service or of its tag, or "" if Knative cannot render one."""
     try:
         host = knative_hosts.render_object_host(obj, reader, tag)
-    except (naming.InvalidNameError, ConfigError):
+    except naming.InvalidNameError, ConfigError:
         return ""
     was_secure = str((obj.get("status") or {}).get("url")).startswith("https:")
     is_local = host.endswith(f".svc.{reader.settings.cluster_domain}")

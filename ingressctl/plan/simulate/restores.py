@@ -1,7 +1,5 @@
 """Predict the adoption of restored objects, which the controller finishes before it serves any."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from datetime import datetime
 

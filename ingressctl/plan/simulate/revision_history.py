@@ -1,7 +1,5 @@
 """Supply the history that a Knative canary or a rollout plan needs when the base is a manifest."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from ingressctl.api.formats.mappings import get_list, get_mapping, omit_empty, omit_keys

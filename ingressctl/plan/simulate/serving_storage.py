@@ -4,8 +4,6 @@ Admission adds defaults, the API server counts generations, from which Revisions
 the garbage collector deletes descendants.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping
 
 from ingressctl.api.formats.merge_patch import apply_merge_patch

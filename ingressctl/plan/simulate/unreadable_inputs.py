@@ -1,7 +1,5 @@
 """Give up the prediction for a service that depends on something the user may not read."""
 
-from __future__ import annotations
-
 from ingressctl.api.formats.mappings import get_text
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref

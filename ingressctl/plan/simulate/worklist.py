@@ -5,8 +5,6 @@ Each pass after the first therefore takes one kind, the one furthest down the ow
 object that only has to see its own writes waits until nothing else is pending.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Container, Hashable, Iterable, Mapping, Set
 

@@ -27,8 +27,6 @@ workload that the change does not touch keeps its observed status, even if it is
 `ready_workloads` builds the statuses, and `kserve_controller` what KServe would write.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from datetime import datetime
 

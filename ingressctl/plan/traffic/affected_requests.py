@@ -4,8 +4,6 @@ The subject of a change is a pattern, such as ``http://a.example.com ~^/v1/.*,x-
 who takes that for a URL will try to call it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from ingressctl.core.model import HeaderMatch, Match

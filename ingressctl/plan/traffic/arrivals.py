@@ -1,7 +1,5 @@
 """Follow a request to the workloads that it reaches, and on through the routers of graphs."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from contextlib import suppress
 from functools import cache, partial

@@ -4,8 +4,6 @@ Files show only part of a cluster, so an absent Service proves little. One that 
 or separates from its pods or its port, is known to be broken.
 """
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from ingressctl.api.formats.mappings import get_list, get_mapping

@@ -1,7 +1,5 @@
 """Find the service or graph whose pods a backend leads to."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 
 from ingressctl.api.formats.mappings import get_text

@@ -3,8 +3,6 @@
 The routes of those URLs stay the same, although another model now answers their requests.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import NamedTuple
 

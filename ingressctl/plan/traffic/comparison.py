@@ -4,8 +4,6 @@ Only hosts whose rules differ at some hop are probed. A change is reported only 
 demonstrates it, so renaming or reordering rules without effect reports nothing.
 """
 
-from __future__ import annotations
-
 import math
 from collections import defaultdict
 from collections.abc import Iterator, Mapping

@@ -5,8 +5,6 @@ user's route may publish it as well. So the requests that tell the rules of each
 are walked to their backends, and on through whatever those call.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Iterator
 from functools import partial
 from itertools import chain, product

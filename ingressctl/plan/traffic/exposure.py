@@ -1,7 +1,5 @@
 """Decide whether the destination of a public URL was private before the change."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from functools import cached_property
 

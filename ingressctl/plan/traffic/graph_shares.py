@@ -1,7 +1,5 @@
 """Compare the steps of an InferenceGraph and their shares. Its router applies them, not a route."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from typing import NamedTuple
 

@@ -4,8 +4,6 @@ A wildcard, such as that of a route without a hostname, matches the hosts of unr
 whose clients never connect to its gateway. Its changes are reported once, under the wildcard.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from functools import partial
 from typing import NamedTuple

@@ -5,8 +5,6 @@ model's path, and with a header that names the model. A reader wants to know onl
 which service's path, starts or stops answering.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """Order the hosts of a service for a reader, who knows it by the URL in its status."""
 
-from __future__ import annotations
-
 from ingressctl.api.formats.mappings import get_text
 from ingressctl.api.formats.network import urls
 from ingressctl.api.refs import Raw

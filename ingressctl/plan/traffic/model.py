@@ -1,7 +1,5 @@
 """The entries of a traffic report."""
 
-from __future__ import annotations
-
 from typing import Literal
 
 from ingressctl.api.refs import Ref

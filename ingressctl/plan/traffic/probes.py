@@ -3,8 +3,6 @@
 Each path is combined with the method, header and query conditions of the rules that may match it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from functools import lru_cache
 from itertools import combinations, islice

@@ -1,7 +1,5 @@
 """Build the traffic report of a preview, and group equal changes."""
 
-from __future__ import annotations
-
 from collections.abc import Container, Iterable, Iterator, Mapping
 from datetime import datetime
 from typing import get_args

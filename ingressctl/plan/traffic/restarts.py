@@ -1,7 +1,5 @@
 """Find the workloads whose pods a change replaces."""
 
-from __future__ import annotations
-
 import math
 from collections.abc import Iterator
 from datetime import datetime

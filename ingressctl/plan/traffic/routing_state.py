@@ -1,7 +1,5 @@
 """Sum up where requests end, given all route tables of one snapshot."""
 
-from __future__ import annotations
-
 import math
 from collections.abc import Container, Iterable, Iterator
 from contextlib import suppress

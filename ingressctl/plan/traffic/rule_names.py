@@ -1,7 +1,5 @@
 """Name rules by what a client sends, and backends by their short names, on every provider alike."""
 
-from __future__ import annotations
-
 import re
 
 from ingressctl.api.refs import Ref

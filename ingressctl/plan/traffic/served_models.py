@@ -4,8 +4,6 @@ Specs are preferred to workloads, because KServe may be the one that updates tho
 image of an assumed runtime is only a guess. A backend whose model is not known gets no name.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping
 from typing import TYPE_CHECKING, NamedTuple
 

@@ -1,7 +1,5 @@
 """Compare the in-cluster URLs that need no route, because they name a model's Service."""
 
-from __future__ import annotations
-
 from collections.abc import Container, Iterator
 from contextlib import suppress
 from typing import NamedTuple

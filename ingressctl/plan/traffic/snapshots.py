@@ -4,8 +4,6 @@ A base may lack what the simulation adds: workloads, Knative's routes and routes
 a proxy. These are derived from the base's own specs, or they would all appear to be new.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Container, Iterator
 from datetime import datetime
 

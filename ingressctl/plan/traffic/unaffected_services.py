@@ -4,8 +4,6 @@ Reading routes back into tables is the main cost of the report. If only services
 another service matters only if it shares a host, or if a user-written route may forward to it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Mapping
 from itertools import islice
 

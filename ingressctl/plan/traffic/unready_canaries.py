@@ -1,7 +1,5 @@
 """Find the canaries that routes leave out until a pod is ready. No route diff shows them."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """Write, read and rank the conditions of an HTTPProxy route."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 from typing import Any

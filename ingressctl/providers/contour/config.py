@@ -1,7 +1,5 @@
 """Knative's config-contour ConfigMap, which names the public and the cluster-local Contour."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Annotated
 

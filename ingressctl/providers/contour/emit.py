@@ -1,7 +1,5 @@
 """Translate routes into root HTTPProxies, one per host."""
 
-from __future__ import annotations
-
 import hashlib
 from collections.abc import Iterator
 from typing import Any

@@ -4,8 +4,6 @@ An HTTPProxy can name only Services of its own namespace, and Contour refuses Ex
 by default. So the host's root includes an HTTPProxy in the hop's namespace, which all hosts share.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 
 from ingressctl.api import dns

@@ -1,7 +1,5 @@
 """Constants and field helpers for Contour's HTTPProxy."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Rewrite routes into the subset that an HTTPProxy can express, and report what is dropped."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from ingressctl.api.records import replace

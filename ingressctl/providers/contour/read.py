@@ -4,8 +4,6 @@ Each ingress class is a gateway. A root HTTPProxy defines a host, and collects t
 HTTPProxies that it includes.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, field

@@ -1,7 +1,5 @@
 """Read a stored HTTPProxy, or the child KIngress that preloads its backends."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Set
 from datetime import datetime
 from itertools import filterfalse

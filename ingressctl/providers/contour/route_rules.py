@@ -1,7 +1,5 @@
 """Read one route of an HTTPProxy into a table rule."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from ingressctl.api.formats.mappings import get_text

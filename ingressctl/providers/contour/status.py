@@ -1,7 +1,5 @@
 """Derive readiness from an HTTPProxy's status."""
 
-from __future__ import annotations
-
 from ingressctl.api.refs import Raw
 from ingressctl.core.provider import Readiness
 from ingressctl.core.results.gateway_waits import GatewayWait

@@ -11,8 +11,6 @@ before is loaded:
 The current step is read from the stored HTTPProxy, so an update survives a restart.
 """
 
-from __future__ import annotations
-
 from collections.abc import Hashable, Iterable
 
 from ingressctl.api.formats.mappings import get_mapping, list_items

@@ -1,7 +1,5 @@
 """Check how a provider's methods treat their arguments, whatever the routes mean."""
 
-from __future__ import annotations
-
 import copy
 from collections.abc import Iterator, Sequence
 from itertools import pairwise

@@ -3,8 +3,6 @@
 Each has requests that use a feature, and requests that nearly do.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from functools import lru_cache
 from typing import Literal, get_args

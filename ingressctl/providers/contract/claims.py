@@ -1,7 +1,5 @@
 """Reduce routes to what a provider claims by its capabilities and traits."""
 
-from __future__ import annotations
-
 from ingressctl.api.records import replace
 from ingressctl.core import lowering
 from ingressctl.core.kinds import SERVICE

@@ -1,7 +1,5 @@
 """The objects that the routes of the cases refer to."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 
 from ingressctl.api.refs import Raw, Ref

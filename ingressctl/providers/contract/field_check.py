@@ -1,7 +1,5 @@
 """Translate each variant of a field, and compare the result with the route model."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from functools import cache
 from itertools import accumulate, chain, groupby, product

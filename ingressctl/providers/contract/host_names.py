@@ -1,7 +1,5 @@
 """Check that a provider assumes no cluster domain, and keeps the meaning of a wildcard."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

@@ -6,8 +6,6 @@ this check changes the strings: it appends a marker to the names in the input, w
 alphabetical order, and removes the marker from the output.
 """
 
-from __future__ import annotations
-
 import re
 import zlib
 from collections.abc import Callable, Iterator, Sequence

@@ -1,7 +1,5 @@
 """Requests, and what a gateway must do with them."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping
 from functools import lru_cache

@@ -4,8 +4,6 @@ The gateway's schema is unknown, so the status has the usual conditions in the u
 is checked only if they make a difference to the provider for a route with one host.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Sequence
 from itertools import product
 

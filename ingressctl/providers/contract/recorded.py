@@ -3,8 +3,6 @@
 `python -m tools.contract` writes `recorded.jsonl`, since providers may not import sources.
 """
 
-from __future__ import annotations
-
 from importlib import resources
 
 import msgspec

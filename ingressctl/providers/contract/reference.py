@@ -1,10 +1,8 @@
 """Evaluate requests on the route model, and generate requests that exercise each rule."""
 
-from __future__ import annotations
-
 import itertools
 from collections.abc import Callable, Iterable, Iterator, Mapping
-from typing import TypeVar, get_args
+from typing import get_args
 
 from ingressctl.api.records import replace
 from ingressctl.core import table
@@ -22,8 +20,6 @@ from ingressctl.core.model import (
 from ingressctl.core.table import NoRoute, Request, Table, TableMatch, TableRule, VirtualHost
 from ingressctl.providers.contract import probes
 from ingressctl.providers.contract.probes import Gateway, Probe
-
-_T = TypeVar("_T")
 
 _PATHS = ("/v1/models/iris:predict?raw=1", "/v1/models/iris:explain", "/v2/models/iris/explain")
 _PREFIXES = ("", "/models/iris", "/models/iris2")
@@ -124,12 +120,12 @@ def _list_samples(group: HostGroup) -> list[tuple[str, Mapping[str, str]]]:
     return [*itertools.product(paths, headers), (near_miss, {})]
 
 
-def _select_distinct(
-    samples: Iterable[_T], conditions: list[Match], build_request: Callable[[_T], Request]
-) -> list[_T]:
+def _select_distinct[T](
+    samples: Iterable[T], conditions: list[Match], build_request: Callable[[T], Request]
+) -> list[T]:
     """Keep the first sample for each subset of the conditions that is met."""
     unique = [TableMatch(condition) for condition in dict.fromkeys(conditions)]
-    selected: dict[tuple[bool, ...], _T] = {}
+    selected: dict[tuple[bool, ...], T] = {}
     for sample in samples:
         request = build_request(sample)
         selected.setdefault(tuple(not table.mismatch(item, request) for item in unique), sample)

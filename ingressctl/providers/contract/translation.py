@@ -1,7 +1,5 @@
 """Call a provider as the pipeline does, and check the metadata of its objects."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 
 import msgspec

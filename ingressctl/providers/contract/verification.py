@@ -1,7 +1,5 @@
 """Emit a case's routes, read the objects back, and send the case's requests through the table."""
 
-from __future__ import annotations
-
 import copy
 from collections.abc import Iterable, Iterator, Sequence
 from functools import partial

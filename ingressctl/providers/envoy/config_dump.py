@@ -1,7 +1,5 @@
 """Convert xDS resources to and from protobuf JSON, as in Envoy's config dump."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 

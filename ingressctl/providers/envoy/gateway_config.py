@@ -1,7 +1,5 @@
 """Combine the gateway's flags with its settings in ConfigMaps."""
 
-from __future__ import annotations
-
 from contextlib import suppress
 
 from ingressctl.api.kserve.config import configmaps

@@ -5,8 +5,6 @@ one owner unless it is shared for path-based routing. On a shared host, longer p
 that one owner's prefix cannot shadow another's.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """The stored form of the gateway settings and certificates that outlive an invalid source."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from contextlib import suppress
 

@@ -1,7 +1,5 @@
 """Translate route matches into Envoy RouteMatch messages, and keys into routing scopes."""
 
-from __future__ import annotations
-
 from envoy.config.route.v3 import route_components_pb2 as components
 from envoy.config.route.v3 import scoped_route_pb2
 from envoy.type.matcher.v3 import regex_pb2, string_pb2

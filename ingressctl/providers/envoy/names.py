@@ -4,8 +4,6 @@ Names encode a cluster's target and a route's source object. A config dump there
 each resource came from, and `read` needs no extra state.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """Gateway settings that are delivered to Envoy over xDS."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from ingressctl.api.records import Record

@@ -4,8 +4,6 @@ The protobuf modules are imported on first use. They take 0.1 s to load, and eve
 every provider, even `ingressctl --help`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import TYPE_CHECKING
 

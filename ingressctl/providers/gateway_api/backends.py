@@ -5,8 +5,6 @@ another namespace without a ReferenceGrant. Offline input often has no Services,
 missing only if its namespace has others. The same goes for InferencePools.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Find the certificates that a Gateway or ListenerSet may not use for lack of a ReferenceGrant."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from ingressctl.api.refs import Raw, Ref, ref_of

@@ -1,7 +1,5 @@
 """Write and read the CORS filter of an HTTPRoute rule."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from ingressctl.api.formats.mappings import omit_empty

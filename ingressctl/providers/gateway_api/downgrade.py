@@ -4,8 +4,6 @@ An unsupported feature is replaced with an equivalent where one exists. Otherwis
 and reported, because some implementations stop updating the whole Gateway for one invalid route.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Any
 

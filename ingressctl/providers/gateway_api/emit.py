@@ -3,8 +3,6 @@
 Each host group gets its own HTTPRoute, because rules apply to all hostnames of the object.
 """
 
-from __future__ import annotations
-
 import re
 from typing import Any
 

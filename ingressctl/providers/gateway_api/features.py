@@ -1,7 +1,5 @@
 """Find the optional features that an HTTPRoute uses."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 
 from ingressctl.api.gateway_features import Feature

@@ -1,7 +1,5 @@
 """The ReferenceGrants that let HTTPRoutes forward to the second hop."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 
 from ingressctl.api.refs import Ref

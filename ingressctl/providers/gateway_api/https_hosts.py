@@ -3,8 +3,6 @@
 The route's status does not show this, because it is accepted as soon as any listener matches.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from ingressctl.api.formats.mappings import list_items

@@ -4,8 +4,6 @@ An HTTPRoute cannot match on the scheme. Each public group is therefore bound to
 ports, and a second HTTPRoute on its HTTP ports returns the redirect.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from typing import NamedTuple
 

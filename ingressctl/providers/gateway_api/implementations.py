@@ -1,7 +1,5 @@
 """Identify the implementation behind a Gateway, for behavior that the specification leaves open."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from fnmatch import fnmatchcase
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """HTTPRoute rules that serve no client: probes, and those that keep a position or a backend."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from ingressctl.api.formats.mappings import list_items

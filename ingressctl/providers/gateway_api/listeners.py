@@ -1,7 +1,5 @@
 """Merge the listeners of a Gateway with those of its ListenerSets."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """Find a backend's request metrics, which depend on the implementation behind the Gateway."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from ingressctl.api.formats import request_metrics

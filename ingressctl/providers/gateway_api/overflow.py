@@ -1,7 +1,5 @@
 """Spread a host group over several HTTPRoutes if its tag and sticky rules exceed the rule limit."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 
 from ingressctl.api.records import replace

@@ -1,7 +1,5 @@
 """The `gateway_api` provider."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from types import MappingProxyType
 

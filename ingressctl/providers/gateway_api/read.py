@@ -6,8 +6,6 @@ implementation-specific: Envoy Gateway tries regexes before prefixes, and Istio 
 including the catch-all /. Envoy Gateway also prefers exact header and query matches to regexes.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
 from functools import partial

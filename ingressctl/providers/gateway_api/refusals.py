@@ -5,8 +5,6 @@ reports such a route as failed, and Linkerd sends the request to the parent Serv
 redirects, so there a refusal redirects to a host that cannot exist.
 """
 
-from __future__ import annotations
-
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Ref
 from ingressctl.core.kinds import HTTP_ROUTE

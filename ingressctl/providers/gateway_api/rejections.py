@@ -1,7 +1,5 @@
 """Decide whether a gateway refuses a route that its listeners admit."""
 
-from __future__ import annotations
-
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw
 from ingressctl.core.kinds import HTTP_ROUTE

@@ -5,8 +5,6 @@ hostname intersection. A Gateway missing from the snapshot is assumed to accept 
 missing Namespace to have the labels that a listener selects. A finding reports that.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from typing import Any, Literal
 

@@ -1,7 +1,5 @@
 """Read the failures that gateways report in a route's status. They beat any model of a gateway."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """Read and edit a stored HTTPRoute."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence, Set
 from datetime import datetime
 from itertools import filterfalse

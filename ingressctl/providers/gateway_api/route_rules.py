@@ -1,7 +1,5 @@
 """Read the rules of an HTTPRoute or GRPCRoute. Each match becomes a separate table rule."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Any

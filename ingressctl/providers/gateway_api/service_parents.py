@@ -1,7 +1,5 @@
 """HTTPRoutes whose parent is a Service, which a service mesh applies to calls to that Service."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from ingressctl.api.refs import Raw, Ref

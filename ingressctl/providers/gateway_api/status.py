@@ -1,7 +1,5 @@
 """Derive readiness from an HTTPRoute's status."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from typing import Any
 

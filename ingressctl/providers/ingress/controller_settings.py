@@ -3,8 +3,6 @@
 Only commands read these ConfigMaps. The controller has no permission for them.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

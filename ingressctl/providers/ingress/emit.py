@@ -1,7 +1,5 @@
 """Translate an owner's routes into a single Ingress."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from ingressctl.core import emitting

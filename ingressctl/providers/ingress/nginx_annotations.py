@@ -4,8 +4,6 @@ Only those for canaries, regular expressions, timeouts and protocols are evaluat
 ignores a value that it cannot parse, so such a value is reported and then ignored here too.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping
 from typing import Literal

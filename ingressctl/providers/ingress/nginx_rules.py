@@ -7,8 +7,6 @@ A canary Ingress has no rules of its own. It attaches to the backend of the main
 same host and path, so it also takes its share of every other path that leads to that backend.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 

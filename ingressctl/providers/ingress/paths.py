@@ -1,7 +1,5 @@
 """The paths of an Ingress, and the table rules that the Ingress specification gives them."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator
 

@@ -1,7 +1,5 @@
 """The `ingress` provider."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from types import MappingProxyType
 

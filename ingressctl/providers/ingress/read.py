@@ -5,8 +5,6 @@ element, and finally the default backend. Ties go to the older object. `nginx_ru
 annotations of ingress-nginx change.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, field

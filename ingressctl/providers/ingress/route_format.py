@@ -1,7 +1,5 @@
 """Read and edit a stored Ingress."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Set
 
 from ingressctl.api.formats.mappings import get_mapping, get_text, list_items

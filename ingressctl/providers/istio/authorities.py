@@ -4,8 +4,6 @@ Knative writes one VirtualService for all tags of a service, whose rules tell th
 their `authority`. Giving every host all rules would make the table quadratic in the tags.
 """
 
-from __future__ import annotations
-
 from ingressctl.core.matching.rule_index import PrefixMap, get_host_prefix
 from ingressctl.core.table import TableRule, pattern_fault
 

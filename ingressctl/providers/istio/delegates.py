@@ -3,8 +3,6 @@
 Each match of the delegate must narrow a match of the root. Otherwise Istio drops the route.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from ingressctl.api.refs import Raw, Ref, ref_of

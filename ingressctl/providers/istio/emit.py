@@ -4,8 +4,6 @@ As in KServe, a rule shared by several host groups becomes a single HTTP route w
 the host and gateways. CORS and HTTPS redirects apply only to the matches of public gateways.
 """
 
-from __future__ import annotations
-
 import itertools
 import re
 from collections.abc import Iterable, Iterator

@@ -4,8 +4,6 @@ A server host is ``namespace/host``, where the namespace restricts which Virtual
 (``*`` for any, ``.`` for the Gateway's own).
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Any, Literal
 

@@ -1,7 +1,5 @@
 """Determine whether pods are in an Istio mesh, and which TLS they require and receive."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 
 import msgspec

@@ -9,8 +9,6 @@ receive its requests. That also holds across Gateways with the same pods and por
 route table. A VirtualService's hosts are first narrowed to those of each server.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
 from typing import Literal, NamedTuple

@@ -1,7 +1,5 @@
 """Read and edit a stored VirtualService."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Sequence, Set
 from functools import partial
 

@@ -1,7 +1,5 @@
 """Convert a VirtualService's routes into table rules, one per match."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from typing import Any
 

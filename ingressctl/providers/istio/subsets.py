@@ -1,7 +1,5 @@
 """Resolve the subsets of a rule's backends against DestinationRules."""
 
-from __future__ import annotations
-
 from ingressctl.api.formats.mappings import get_mapping, list_items
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, ref_of

@@ -3,8 +3,6 @@
 Istio ignores such a host, and a VirtualService has no status that would report it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 
 from ingressctl.api.kserve import inferenceservices

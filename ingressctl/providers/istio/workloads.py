@@ -1,7 +1,5 @@
 """Infer the namespace and labels of the pods behind a Gateway or a Service."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 import msgspec

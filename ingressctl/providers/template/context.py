@@ -5,8 +5,6 @@ Names follow `core.model`. A template receives `route` and, depending on the pro
 `targetPort` and `servicePort` convert between Service ports and pod ports.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Any
 

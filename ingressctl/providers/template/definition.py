@@ -1,7 +1,5 @@
 """The schema and validation of a template provider's `provider.yaml`."""
 
-from __future__ import annotations
-
 import re
 from typing import Any, Literal, get_args
 

@@ -1,7 +1,5 @@
 """Template errors, which callers can catch without importing Jinja2."""
 
-from __future__ import annotations
-
 
 class ProviderTemplateError(ValueError):
     """A template failed to parse or render. The message names the file and line."""

@@ -1,7 +1,5 @@
 """Parse Boolean expressions of matchers, such as Traefik's ``Host(`a`) && !Path(`/b`)``."""
 
-from __future__ import annotations
-
 import re
 from collections import deque
 from typing import TypedDict

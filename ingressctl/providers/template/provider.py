@@ -1,7 +1,5 @@
 """A provider built from a `TemplateSet`."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from functools import lru_cache, partial

@@ -5,8 +5,6 @@ and lists have size limits. Jinja2's sandbox blocks access to Python internals. 
 loops or concatenation, so those are instrumented in the syntax tree before compilation.
 """
 
-from __future__ import annotations
-
 import traceback
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from contextvars import ContextVar

@@ -4,8 +4,6 @@ The template is rendered once per object. It outputs one YAML document per rule,
 evaluation order. `_Rule` is the schema, which docs/reference/provider-api.md describes.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterable, Mapping
 from typing import Any, Literal

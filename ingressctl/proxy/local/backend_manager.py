@@ -1,7 +1,5 @@
 """Run the local backends of `ingressctl up`: commands, echo servers and InferenceGraph routers."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 
 from ingressctl.api.records import Record, replace

@@ -1,7 +1,5 @@
 """Resolve route targets to local addresses: --backend, --run, EndpointSlices or echo servers."""
 
-from __future__ import annotations
-
 import re
 import socket
 from collections.abc import Iterable, Iterator

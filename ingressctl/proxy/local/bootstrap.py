@@ -1,7 +1,5 @@
 """The bootstrap configuration that points a local Envoy at the xDS server."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Any
 

@@ -1,7 +1,5 @@
 """The backends of ``up --run``: commands that start on demand, behind the activator."""
 
-from __future__ import annotations
-
 import asyncio
 import difflib
 import re

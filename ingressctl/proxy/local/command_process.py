@@ -1,7 +1,5 @@
 """Run one replica of a backend command, in a process group that cannot outlive `up`."""
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 import os

@@ -4,8 +4,6 @@ A gRPC stream gets each message back as it arrives, which exercises both directi
 identify the server. Other requests get the same JSON as over HTTP/1.1.
 """
 
-from __future__ import annotations
-
 import asyncio
 import json
 import socket

@@ -4,8 +4,6 @@ Each Service port has its own server, so a response proves where the request arr
 from the server, not from a header that a route could set.
 """
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 import math
@@ -93,7 +91,7 @@ def create_app(identity: EchoIdentity) -> web.Application:
             return await _stream_events(request)
         try:
             await request.read()
-        except (ConnectionError, web.RequestPayloadError):
+        except ConnectionError, web.RequestPayloadError:
             raise web.HTTPBadRequest(text="the body is incomplete or corrupt\n") from None
         await asyncio.sleep(_read_number(request, "seconds", 0))
         return web.json_response(_describe_request(identity, request))

@@ -3,8 +3,6 @@
 It is started through `launcher`, so that it exits when its parent does.
 """
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 import errno

@@ -4,8 +4,6 @@ Polling works on every platform, on network mounts, in containers and with edito
 files. Large directories are polled less often, to use at most a tenth of a core.
 """
 
-from __future__ import annotations
-
 import asyncio
 import os
 import time
@@ -21,7 +19,7 @@ Signature = frozenset[tuple[str, int, int, int]]
 
 async def watch(
     paths: Iterable[str], *, recursive: bool, seen: Signature
-) -> AsyncGenerator[set[str], None]:
+) -> AsyncGenerator[set[str]]:
     """Yield the files under `paths` that were written, added or removed, whenever there are any.
 
     Compute `seen` before reading the files, so that a change during the read is not missed.

@@ -1,7 +1,5 @@
 """A local gateway: an Envoy process together with its xDS server."""
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 from collections.abc import Callable, Coroutine, Mapping

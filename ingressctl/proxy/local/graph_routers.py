@@ -5,8 +5,6 @@ to its router, and an InferenceService reachable only through a gateway to Envoy
 by rewriting the file that its router watches.
 """
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 import os
@@ -256,7 +254,7 @@ def _is_ready(port: int) -> bool:
     try:
         with direct.open(f"http://127.0.0.1:{port}/readyz", timeout=1) as response:
             return bool(response.status == 200)
-    except (urllib.error.URLError, OSError):
+    except urllib.error.URLError, OSError:
         return False
 
 

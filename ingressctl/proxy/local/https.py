@@ -1,7 +1,5 @@
 """The HTTPS port and certificates of `ingressctl up`."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from ingressctl.api.formats.network.certificates import CHAIN_FIELD

@@ -1,7 +1,5 @@
 """Messages of `ingressctl up` about added and removed hosts, and why none is served."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from ingressctl.api.formats.messages.spelling import format_list

@@ -1,7 +1,5 @@
 """Expose the local Envoy's statistics, and nothing else of its admin interface."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from envoy.extensions.filters.http.router.v3 import router_pb2

@@ -1,7 +1,5 @@
 """Serve the model host at the address that `up` prints, whatever its host name is."""
 
-from __future__ import annotations
-
 from ingressctl.providers.envoy import names
 from ingressctl.providers.envoy.host_bindings import HostKey
 from ingressctl.providers.envoy.routing import routes

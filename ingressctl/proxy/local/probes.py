@@ -1,7 +1,5 @@
 """Run a container's startup and readiness probes against a local command."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from http import HTTPStatus
 
@@ -41,7 +39,7 @@ class HttpProbe(Record):
                 session.get(url, allow_redirects=False, ssl=False) as response,
             ):
                 status = response.status
-        except (aiohttp.ClientError, OSError, ValueError):
+        except aiohttp.ClientError, OSError, ValueError:
             return f"GET {self.path!r} got no response"
         is_ready = HTTPStatus.OK <= status < HTTPStatus.BAD_REQUEST
         return "" if is_ready else f"GET {self.path!r} returned {status}"

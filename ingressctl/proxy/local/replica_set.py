@@ -1,7 +1,5 @@
 """Keep as many replicas of a backend command running as the autoscaler asks for."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Callable, Iterable
 from typing import Any

@@ -1,7 +1,5 @@
 """Turn Envoy's access log into one line per request, with its tag, rule and backend."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from http import HTTPStatus

@@ -1,7 +1,5 @@
 """Resolve the scaling settings of a workload that runs locally."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from ingressctl.api.knative import autoscaler_config, autoscaling

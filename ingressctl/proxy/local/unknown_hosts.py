@@ -3,8 +3,6 @@
 The reply is the default virtual host of the wildcard scope, where every unknown Host ends up.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from http import HTTPStatus
 

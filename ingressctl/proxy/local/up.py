@@ -4,8 +4,6 @@ The files are reconciled as in `preview`, published to Envoy and then watched. A
 be served in full is rejected with its reasons, and the previous routes stay active.
 """
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 import shlex

@@ -1,7 +1,5 @@
 """Report how each service splits its untagged requests, whenever that changes."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping
 
 from ingressctl.api.refs import Ref

@@ -1,7 +1,5 @@
 """Find the workload that the manifests describe for a Service, for running it locally."""
 
-from __future__ import annotations
-
 import math
 from collections.abc import Iterator, Mapping, Sequence
 from typing import NamedTuple

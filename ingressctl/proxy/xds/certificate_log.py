@@ -1,7 +1,5 @@
 """Log the TLS Secrets that the gateway loads, and those that it cannot use."""
 
-from __future__ import annotations
-
 import logging
 from datetime import UTC, datetime
 

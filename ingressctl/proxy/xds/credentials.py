@@ -3,8 +3,6 @@
 Replicas connect to each other with the same client certificate that Envoys use.
 """
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Mapping
 

@@ -5,8 +5,6 @@ connection. Reports are requested only while a cluster is draining. If an Envoy 
 clusters are considered drained after `settle` seconds.
 """
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 import time

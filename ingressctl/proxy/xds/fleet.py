@@ -9,8 +9,6 @@ replicas. A backend stays in use while a route targets it, while an Envoy may no
 route's removal, and while requests to it are in flight.
 """
 
-from __future__ import annotations
-
 import asyncio
 import logging
 from collections.abc import Callable, Iterable, Mapping

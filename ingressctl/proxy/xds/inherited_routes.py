@@ -6,8 +6,6 @@ the routes are known, Envoys keep the route tables for the owner's hosts. A tabl
 has published is never inherited.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable, Iterator
 from typing import cast

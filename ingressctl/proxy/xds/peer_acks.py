@@ -5,8 +5,6 @@ its Envoys get `reconnect_grace` seconds to connect to another replica. If a pee
 responded, a change is assumed to have arrived after `fallback_delay` seconds.
 """
 
-from __future__ import annotations
-
 import math
 import time
 from collections.abc import Callable, Iterable, Iterator, Mapping

@@ -4,8 +4,6 @@ Replicas find each other through a headless Service, and use the xDS port and ce
 lists resource versions, and the response names those not yet acknowledged.
 """
 
-from __future__ import annotations
-
 import asyncio
 import socket
 import time
@@ -159,7 +157,7 @@ class PeerSync:
         try:
             name, unacked, draining = orjson.loads(await call(text, timeout=TIMEOUT_SECONDS))
             report = _PeerReport(frozenset(query[index] for index in unacked), frozenset(draining))
-        except (grpc.RpcError, ValueError, TypeError, IndexError):
+        except grpc.RpcError, ValueError, TypeError, IndexError:
             return None
         if name == self._name:
             self._own_addresses.add(address)
@@ -170,7 +168,7 @@ class PeerSync:
         """Return this replica's ID, the unacknowledged indexes and the draining clusters."""
         try:
             query = _parse_query(request)
-        except (ValueError, TypeError):
+        except ValueError, TypeError:
             await context.abort(grpc.StatusCode.INVALID_ARGUMENT, "expected a list of versions")
         server = self._server()
         unacked = server.filter_unacked(query)
@@ -193,7 +191,7 @@ async def _resolve(peer: PeerAddress) -> list[str]:
     loop = asyncio.get_running_loop()
     try:
         records = await loop.getaddrinfo(host, port, type=socket.SOCK_STREAM)
-    except (OSError, UnicodeError):
+    except OSError, UnicodeError:
         return []
     return [
         f"[{address[0]}]:{port}" if family == socket.AF_INET6 else f"{address[0]}:{port}"

@@ -1,7 +1,5 @@
 """The xDS resource store, and the records that sessions keep for each stream."""
 
-from __future__ import annotations
-
 import hashlib
 from collections.abc import Container
 from dataclasses import dataclass, field

@@ -8,8 +8,6 @@ seconds pass, later revisions count as unacknowledged. The same grace period app
 Envoys that a previous process served.
 """
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 import math

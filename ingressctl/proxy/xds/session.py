@@ -10,10 +10,8 @@ so a steady stream of new clusters cannot hold back routing changes.
 Each change has a revision number, which shows how far an Envoy has caught up.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Container, Iterable, Iterator
-from itertools import islice
+from itertools import batched
 
 from envoy.service.discovery.v3 import discovery_pb2
 from google.protobuf import any_pb2
@@ -374,7 +372,7 @@ class DeltaSession:
         if kind == names.ROUTES:
             updated = self._drop_premature_tables(updated)
         batchable = [name for name in updated if name not in subscription.unbatched]
-        for batch in batched(batchable, BATCH_SIZE):
+        for batch in batched(batchable, BATCH_SIZE, strict=False):
             yield self._build_response(kind, batch, ())
         for name in updated if subscription.unbatched else ():
             if name in subscription.unbatched:
@@ -412,7 +410,7 @@ class DeltaSession:
         """
         subscription = self._subscriptions[names.ENDPOINTS]
         missing = [name for name in subscription.dirty if name not in subscription.sent]
-        for batch in batched(missing, BATCH_SIZE):
+        for batch in batched(missing, BATCH_SIZE, strict=False):
             yield self._build_response(names.ENDPOINTS, (), batch)
 
     def _build_removals(
@@ -420,7 +418,7 @@ class DeltaSession:
     ) -> Iterator[discovery_pb2.DeltaDiscoveryResponse]:
         kept = self.draining if kind in BACKEND_TYPES else frozenset()
         removed = [name for name in self._list_unsent(kind, only) if name not in kept]
-        for batch in batched(removed, BATCH_SIZE):
+        for batch in batched(removed, BATCH_SIZE, strict=False):
             yield self._build_response(kind, (), batch)
 
     def _build_response(
@@ -475,10 +473,3 @@ class DeltaSession:
         return discovery_pb2.Resource(
             name=name, version=self._store.versions[kind, name], resource=body
         )
-
-
-def batched(items: Iterable[str], size: int) -> Iterator[tuple[str, ...]]:
-    """Yield tuples of at most `size` items, like `itertools.batched` in Python 3.12."""
-    rest = iter(items)
-    while batch := tuple(islice(rest, size)):
-        yield batch

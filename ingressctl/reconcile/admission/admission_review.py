@@ -4,8 +4,6 @@ An object with a UID already exists, so it is validated as an update of itself a
 changes do not fire. Any other object is validated as a create.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 
 from ingressctl.api.admission import FieldError, size

@@ -1,7 +1,5 @@
 """Report annotations without effect, in the webhook, in `check` and for stored objects."""
 
-from __future__ import annotations
-
 from itertools import islice
 
 from ingressctl.api import limits

@@ -5,8 +5,6 @@ so that an object which was stored before a rule applied can still be labelled, 
 and deleted.
 """
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Iterable, Iterator

@@ -1,7 +1,5 @@
 """Report access annotations that the object's gateway cannot enforce."""
 
-from __future__ import annotations
-
 from contextlib import suppress
 
 from ingressctl.api.access import settings

@@ -1,7 +1,5 @@
 """List the kinds that the admission webhooks intercept and cache for the sources."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from ingressctl.api.refs import Kind

@@ -1,7 +1,5 @@
 """Report visibility settings without effect, in the webhook and for stored objects."""
 
-from __future__ import annotations
-
 from ingressctl.api.refs import Raw
 from ingressctl.api.switches import Switch
 from ingressctl.core import findings

@@ -5,8 +5,6 @@ in which empty desired fields match anything and stored lists may be longer. It 
 `--compat kserve`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 
@@ -108,6 +106,6 @@ def _is_derivative(desired: Any, stored: Any) -> bool:
         return (
             isinstance(stored, list | tuple)
             and len(stored) >= len(desired)
-            and all(map(_is_derivative, desired, stored))
+            and all(map(_is_derivative, desired, stored, strict=False))
         )
     return bool(desired == stored)

@@ -4,8 +4,6 @@ Such a child is the whole desired object: a label, annotation or field that it o
 whichever field manager owns it. Only the API server's defaults and allocations are kept.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Container, Iterable, Iterator, Mapping
 from typing import Any
 

@@ -7,8 +7,6 @@ An unready canary is still removed from the route. Its weight is saved in an ann
 when the canary returns.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Mapping
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Diff the objects that an owner uses but does not control."""
 
-from __future__ import annotations
-
 from ingressctl.api.refs import Owner, Raw, ref_of
 from ingressctl.core.drift import managed_fields
 from ingressctl.core.results.shared_objects import SharedChanges

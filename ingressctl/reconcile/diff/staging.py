@@ -1,7 +1,5 @@
 """Change a route object in several writes, where its gateway would fail requests after one."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from datetime import datetime
 

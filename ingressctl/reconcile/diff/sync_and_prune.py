@@ -5,8 +5,6 @@ modified, under any `--compat` setting. Workloads are compared in `workload_upda
 `reconcile.writes.safe_pruning` decides when each deletion is safe.
 """
 
-from __future__ import annotations
-
 from collections.abc import Container, Iterable, Iterator, Mapping
 
 from ingressctl.api.kserve.inferenceservices import GROUP

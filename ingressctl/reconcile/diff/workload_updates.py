@@ -4,8 +4,6 @@ The API server defaults many workload fields, so the desired spec only has to be
 stored one. Removed fields are detected through `managedFields`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

@@ -3,8 +3,6 @@
 DNS sends a client to one gateway, so the client loses a host there even if another gains it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from typing import NamedTuple
 

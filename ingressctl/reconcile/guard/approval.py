@@ -1,7 +1,5 @@
 """The command that approves a held change, and the finding that reports the hold."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from ingressctl.api.annotations import keys

@@ -1,7 +1,5 @@
 """The inputs that determine every service's hosts, and the stored record of the accepted ones."""
 
-from __future__ import annotations
-
 import hashlib
 import json
 import re

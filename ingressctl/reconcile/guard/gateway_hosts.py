@@ -5,8 +5,6 @@ it cannot see a hold. A typo would then take the held hosts from the Gateway, al
 stay.
 """
 
-from __future__ import annotations
-
 from contextlib import suppress
 
 from ingressctl.api.formats.mappings import get_text, list_items

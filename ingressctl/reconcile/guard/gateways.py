@@ -4,8 +4,6 @@ A route that follows such a change keeps its hosts, but answers none of them. Th
 lack the permission to read a gateway. That one counts as missing too, and the operator decides.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from ingressctl.api.refs import Ref

@@ -1,7 +1,5 @@
 """Find the hosts that a service is served at, and those that a reconcile removes."""
 
-from __future__ import annotations
-
 from collections.abc import Container, Iterable, Mapping
 
 from ingressctl.api.knative import ingresses

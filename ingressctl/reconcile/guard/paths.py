@@ -1,7 +1,5 @@
 """Find the URL that a change of `pathTemplate` takes from a service, although its host stays."""
 
-from __future__ import annotations
-
 from urllib.parse import urlsplit
 
 from ingressctl.api.kserve.config.configmaps import ConfigError

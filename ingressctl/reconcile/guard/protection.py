@@ -4,8 +4,6 @@ The service is reconciled under the baseline where that reproduces the hosts, so
 backends stay current. Otherwise, as after an upgrade, the affected routes are left unchanged.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from datetime import datetime
 from functools import cache, partial

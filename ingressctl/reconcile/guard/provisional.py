@@ -5,8 +5,6 @@ routes must not enter the pipeline again: those of a service with keys lead to t
 would then get a route to itself.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection
 from datetime import datetime
 

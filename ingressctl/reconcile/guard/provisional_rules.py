@@ -4,8 +4,6 @@ A KIngress is ready only if all its hosts answer, and rollouts wait for that. So
 in `provisional`, it gets no host that may fail: one in a new domain needs a gateway that admits it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from datetime import datetime
 from itertools import pairwise

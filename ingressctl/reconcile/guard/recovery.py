@@ -4,8 +4,6 @@ An unready, invalid or failing service has no desired routes to compare. Its hos
 depend on readiness, so they are compared instead.
 """
 
-from __future__ import annotations
-
 from ingressctl.api.refs import Raw
 from ingressctl.core.control_annotations import is_paused
 from ingressctl.core.results.outcome import Outcome

@@ -6,8 +6,6 @@ and weights. A `Replay` is the cache with the previous ConfigMaps swapped in, so
 pipeline computes those routes. It copies no objects, and never changes the cache.
 """
 
-from __future__ import annotations
-
 import contextlib
 from collections.abc import Iterator, Mapping
 from datetime import datetime
@@ -191,6 +189,6 @@ class _Overlay(Mapping[Ref, Raw]):
         scheme = str(status.get("url") or "").partition("://")[0]
         try:
             host = knative_hosts.render_object_host(service, self._config)
-        except (ConfigError, InvalidNameError):  # Knative rejects such a configuration too
+        except ConfigError, InvalidNameError:  # Knative rejects such a configuration too
             return service
         return {**service, "status": {**status, "url": f"{scheme}://{host}"}} if scheme else service

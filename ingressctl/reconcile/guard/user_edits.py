@@ -1,7 +1,5 @@
 """Recognize the hosts that a service loses through its owner's edit, which is never held."""
 
-from __future__ import annotations
-
 import itertools
 import re
 

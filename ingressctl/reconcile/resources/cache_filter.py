@@ -4,8 +4,6 @@
 ConfigMap does not replace the last valid one.
 """
 
-from __future__ import annotations
-
 from functools import reduce
 
 from ingressctl.api.formats.merge_patch import apply_merge_patch

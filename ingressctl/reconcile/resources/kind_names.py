@@ -5,8 +5,6 @@ A name is a kind, a plural or a short name, optionally followed by ``.group``.
 ready.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator, Mapping
 from functools import cache

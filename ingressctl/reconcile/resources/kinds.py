@@ -3,8 +3,6 @@
 Objects of other kinds stay in the snapshot but are ignored, and loading them prints a notice.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from functools import lru_cache
 

@@ -7,8 +7,6 @@ Tests check that every permission is used.
 Objects are written with server-side apply, which needs `create` and `patch` but not `update`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from typing import Literal, Protocol
 

@@ -1,7 +1,5 @@
 """Give every route the access policy of its backends, or else withdraw the public ones."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import suppress
 

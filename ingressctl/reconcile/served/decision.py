@@ -5,8 +5,6 @@ is paused or its reconcile fails, and no source can forget a host. To add a rest
 function from `Served` to `Served` and list it in `RESTRICTIONS`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from datetime import datetime
 

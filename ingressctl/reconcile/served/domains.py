@@ -4,8 +4,6 @@ Routes are not rendered again while their owner is unready or invalid, because t
 not exist. The stored objects are edited instead, so that only the hosts change.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from ingressctl.api.records import replace

@@ -6,8 +6,6 @@ to the second hop is protected. These objects are written before anything else, 
 nor the mass-change guard holds them.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from ingressctl.api.formats.mappings import get_mapping

@@ -4,8 +4,6 @@ A client may have read the old URL just before it changed, and Envoy drops a hos
 milliseconds. Only the route record shows which host that was, so this covers xDS routes.
 """
 
-from __future__ import annotations
-
 from datetime import datetime
 
 from ingressctl.api.records import replace

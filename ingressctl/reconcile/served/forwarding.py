@@ -1,7 +1,5 @@
 """Forward an owner's public hosts to the second hop, once its routes there are final."""
 
-from __future__ import annotations
-
 from ingressctl.api.records import replace
 from ingressctl.api.refs import ref_of
 from ingressctl.core.control_annotations import is_external

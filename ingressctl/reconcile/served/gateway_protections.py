@@ -5,8 +5,6 @@ keeps its HTTPRoutes until it has keys or a protective Ingress annotation, or it
 policy. A route that already exists stays.
 """
 
-from __future__ import annotations
-
 from ingressctl.api.annotations import keys
 from ingressctl.api.annotations.registry import KSERVE
 from ingressctl.api.kserve import route_labels

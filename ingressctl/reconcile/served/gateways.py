@@ -4,8 +4,6 @@ Sources attach the desired routes to those gateways. This moves the retained one
 public hosts from Knative, which knows nothing of the choice, and enforces an invalid choice.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from ingressctl.api.knative import ingresses

@@ -6,8 +6,6 @@ known to be harmless holds back a move, but closes nothing. One that asks for a 
 withholds the first route. `privacy_signs` covers Knative mode.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Mapping
 from contextlib import suppress
 

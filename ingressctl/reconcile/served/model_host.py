@@ -4,8 +4,6 @@ This runs on the routes that proxies will serve, including retained ones, so a s
 unready or failing still follows changes to its model names and to tenant policies.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

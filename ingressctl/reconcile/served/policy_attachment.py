@@ -8,8 +8,6 @@ The route is therefore written with rules that match no request, which is enough
 attach. The rules become active after the drain time. A route that is active stays so.
 """
 
-from __future__ import annotations
-
 from datetime import datetime
 from itertools import islice
 

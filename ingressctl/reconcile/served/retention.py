@@ -5,8 +5,6 @@ from the running controller's memory. Without either, as after an upgrade from a
 no record, the source derives them from the status and the workloads.
 """
 
-from __future__ import annotations
-
 from datetime import datetime
 
 from ingressctl.api.records import replace

@@ -1,7 +1,5 @@
 """The value that `retention` builds and each restriction transforms."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Mapping
 from typing import Any, NamedTuple
 

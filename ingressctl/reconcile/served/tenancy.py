@@ -1,7 +1,5 @@
 """Remove the hosts that a tenant policy denies from the routes that the source did not build."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from contextlib import suppress
 

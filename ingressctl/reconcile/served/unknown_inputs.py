@@ -4,8 +4,6 @@ The missing objects could make the owner private, demand keys or own its host. S
 routes would admit more callers stays as it is stored. Hosts still close, and other edits apply.
 """
 
-from __future__ import annotations
-
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, ref_of
 from ingressctl.core import kinds

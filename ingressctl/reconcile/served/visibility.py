@@ -4,8 +4,6 @@ Sources build no public route for what is private, but what they keep may predat
 `exposure` does the same for stored route objects.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Set
 
 from ingressctl.api.formats.merge_patch import apply_merge_patch

@@ -3,8 +3,6 @@
 Users move DNS on this condition. Like Ready, it stays True while a later edit propagates.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

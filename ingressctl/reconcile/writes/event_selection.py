@@ -1,7 +1,5 @@
 """Select the Events to record with a write plan."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping
 from typing import Any

@@ -4,8 +4,6 @@ Server-side apply cannot remove the fields that Knative's controllers own after 
 children are therefore created with a POST and updated with one merge patch.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 

@@ -4,8 +4,6 @@ Only public hosts are probed, and only at configured public gateways, so private
 Shared hosts are skipped because another owner's route may already respond.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from typing import Any
 

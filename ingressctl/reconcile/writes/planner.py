@@ -5,8 +5,6 @@ gateway routes to them. The controller executes the plan without further decisio
 empty if nothing differs.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from datetime import datetime
 from functools import partial

@@ -8,8 +8,6 @@ Ready also stays True after a rollback, so that graphs keep calling the stable v
 reports a failure for Stalled=True, but only if Reconciling does not come first.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from typing import Any
 

@@ -31,8 +31,6 @@ host is still served (`keep_old_urls`), and old backends are not deleted (`safe_
 `planner` computes the delay, and `status_writes.adjust_for_propagation` applies the decisions.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Container, Mapping
 from datetime import datetime
 from functools import cached_property

@@ -6,8 +6,6 @@ new one has reached the gateway. A backend is kept while it is in use (`usage`).
 list is incomplete, only the routes that expose a private or protected owner are deleted.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 
 from ingressctl.api.refs import (

@@ -1,7 +1,5 @@
 """Keep a workload's replicas until gateways have stopped using the old canary weights."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 
 from ingressctl.api.records import replace

@@ -1,7 +1,5 @@
 """Determine the hosts at which an object may already have been served."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from typing import Any
 from urllib.parse import urlsplit

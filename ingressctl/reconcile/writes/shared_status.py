@@ -4,8 +4,6 @@ Each of them starts a reconcile in KServe, and makes the one under way fail with
 Warning. So routes that stay unready report their new reason only once nothing else is changing.
 """
 
-from __future__ import annotations
-
 from datetime import datetime
 
 from ingressctl.api.records import replace

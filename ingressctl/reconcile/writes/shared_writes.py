@@ -1,7 +1,5 @@
 """Plan the writes to objects that an owner does not control, and the finalizers that guard them."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from ingressctl.api.records import replace

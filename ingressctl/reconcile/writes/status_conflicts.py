@@ -5,8 +5,6 @@ controller reverts it three times in a minute, writes pause until the backoff ex
 status changes.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from typing import Any

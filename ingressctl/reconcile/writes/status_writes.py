@@ -1,7 +1,5 @@
 """Build the status to write, given which changes have reached the gateways."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from datetime import datetime
 from typing import Any, NamedTuple

@@ -8,8 +8,6 @@ A Service is in use, and must not be deleted, while any of these refers to the S
 - a caller, such as a graph's router. The source lists the called Services in `Outcome.serving`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from functools import cached_property
 

@@ -5,8 +5,6 @@ removed once, and any remaining difference is reported and tolerated. If another
 reverts an object three times in a minute, writes to it pause.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from hashlib import blake2b

@@ -1,7 +1,5 @@
 """The API writes for one owner, which the planner builds and the controller executes."""
 
-from __future__ import annotations
-
 from collections.abc import Container, Mapping
 from typing import Any, Literal
 

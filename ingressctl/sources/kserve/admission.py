@@ -1,7 +1,5 @@
 """Run KServe's admission with the configuration and related objects in a snapshot."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator
 from typing import TYPE_CHECKING
 
@@ -86,7 +84,7 @@ def find_service_errors(obj: Raw, reader: Reader) -> tuple[admission.FieldError,
         service = views.read(obj, reader)
         mode = deployment_modes.resolve(service, configuration.load(reader), reader)
         errors = () if mode == "ModelMesh" else validation.find_errors(service, mode, reader)
-    except (FieldTypeError, configmaps.ConfigError):
+    except FieldTypeError, configmaps.ConfigError:
         return ()  # both are reported separately
     switch = Switch.VALIDATE_PREDICTOR_NAMES
     return errors or _check_host_lengths(obj, reader, claims.list_hosts, switch)
@@ -110,7 +108,7 @@ def _check_host_lengths(
     except naming.HostTooLongError as error:
         remedy = "shorten the name or namespace, or make the object cluster-local"
         return (admission.FieldError(str(error), "metadata.name", remedy, switch),)
-    except (configmaps.ConfigError, FieldTypeError, naming.InvalidNameError):
+    except configmaps.ConfigError, FieldTypeError, naming.InvalidNameError:
         pass
     return ()
 

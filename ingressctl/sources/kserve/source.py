@@ -1,7 +1,5 @@
 """The source declarations for InferenceService and InferenceGraph."""
 
-from __future__ import annotations
-
 from contextlib import suppress
 from functools import partial
 from typing import TYPE_CHECKING, Any

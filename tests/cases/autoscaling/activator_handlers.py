@@ -3,8 +3,6 @@
 The activator's error bodies add the revision and the cause, so they need only contain Knative's.
 """
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 import selectors

@@ -1,7 +1,5 @@
 """Run the cases about the pods that an activator uses, and the load that it reports."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

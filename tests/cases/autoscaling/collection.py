@@ -1,7 +1,5 @@
 """Cases about scraping, collecting, and the life of a revision in the running autoscaler."""
 
-from __future__ import annotations
-
 import asyncio
 import itertools
 from dataclasses import replace

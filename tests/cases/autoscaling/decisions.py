@@ -1,7 +1,5 @@
 """Cases about the scaling decision and its bounds."""
 
-from __future__ import annotations
-
 import math
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """Cases about the PodAutoscaler and Metric reconcilers."""
 
-from __future__ import annotations
-
 import asyncio
 
 from ingressctl.api.knative.autoscaler_config import AutoscalerConfig

@@ -1,7 +1,5 @@
 """Run the autoscaling suites. Each kind of case has a function that returns the actual result."""
 
-from __future__ import annotations
-
 import math
 
 import pytest

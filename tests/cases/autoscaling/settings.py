@@ -1,7 +1,5 @@
 """Cases about config-autoscaler, the annotations and the settings derived from both."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import asdict, replace
 

@@ -1,7 +1,5 @@
 """Run the cases of the activator's queue and load balancing on its throttler."""
 
-from __future__ import annotations
-
 import asyncio
 from collections import Counter
 

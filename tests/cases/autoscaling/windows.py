@@ -1,7 +1,5 @@
 """Cases about counting requests and averaging the load."""
 
-from __future__ import annotations
-
 import pytest
 
 from ingressctl.extensions.autoscaling.load import RequestMeter, Window

@@ -1,7 +1,5 @@
 """Run the kingress-contour suite. A case's prefix tells which stage it records."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from ingressctl.api.knative import ingresses

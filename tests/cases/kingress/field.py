@@ -1,7 +1,5 @@
 """Prepare the input of field cases that contain KIngresses."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from ingressctl.api.refs import Raw, Ref, labels_of, owner_of, ref_of

@@ -1,7 +1,5 @@
 """Run the kingress-gateway-api suite. A case's prefix tells which stage it records."""
 
-from __future__ import annotations
-
 from ingressctl.api.knative import ingresses
 from ingressctl.providers.gateway_api.knative import config, http_routes, rules
 from ingressctl.sources.knative.ingress.reconcile import FINALIZER

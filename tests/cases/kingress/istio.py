@@ -1,7 +1,5 @@
 """Run the kingress-istio suite. The prefix of a case's name tells which stage it records."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import replace
 from functools import partial

@@ -5,8 +5,6 @@ get 0% are dropped. Kourier has separate route tables for TLS. Ours serve every 
 connection, so the hosts compared are those that have a certificate or are in Kourier's table.
 """
 
-from __future__ import annotations
-
 import base64
 from collections.abc import Iterator
 from dataclasses import replace

@@ -4,8 +4,6 @@ The module of each suite defines `LEFT_OUT`, which maps name patterns to the rea
 do not run, and `evaluate(case)`, which returns the failures.
 """
 
-from __future__ import annotations
-
 import importlib
 import re
 from collections.abc import Callable, Iterable, Iterator

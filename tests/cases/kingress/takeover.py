@@ -1,7 +1,5 @@
 """Turn a case into the cluster that Knative's adapter would leave, and preview it."""
 
-from __future__ import annotations
-
 import copy
 import json
 import tempfile

@@ -1,7 +1,5 @@
 """The documents of a knative-* case."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from datetime import UTC, datetime, timedelta
 from typing import Any

@@ -1,7 +1,5 @@
 """Run knative-domains. ingressctl words these errors itself, so their text is not compared."""
 
-from __future__ import annotations
-
 import msgspec
 
 from ingressctl.api.knative import ingress_validation, ingresses, names

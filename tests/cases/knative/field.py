@@ -4,8 +4,6 @@ The inputs are excerpts of a cluster. A status that a case gives is observed: it
 what the excerpt omits around it is filled in. Routes and DomainMappings are always reconciled.
 """
 
-from __future__ import annotations
-
 import functools
 import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence

@@ -1,7 +1,5 @@
 """Run knative-route: whole reconciles, and the builders of the KIngress and the placeholders."""
 
-from __future__ import annotations
-
 import json
 import re
 from dataclasses import replace

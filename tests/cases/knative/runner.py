@@ -4,8 +4,6 @@ The module of each suite defines `SKIPPED`, which maps name patterns to the reas
 do not run, and `evaluate(case)`, which returns the failures.
 """
 
-from __future__ import annotations
-
 import re
 
 import pytest

@@ -1,7 +1,5 @@
 """Run the knative-sks suite. The kinds of a case's documents decide which step it tests."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from ingressctl.core.compat.differences import KSERVE

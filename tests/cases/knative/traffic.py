@@ -1,7 +1,5 @@
 """Run knative-traffic: target resolution, status.traffic and the rollout state."""
 
-from __future__ import annotations
-
 import json
 
 import msgspec

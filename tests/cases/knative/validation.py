@@ -1,7 +1,5 @@
 """Run knative-validation. A refusal must have upstream's message and name the same field."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import replace
 

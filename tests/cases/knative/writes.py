@@ -4,8 +4,6 @@ Knative may write an object twice in a reconcile, so each object's net change is
 verb and its final content.
 """
 
-from __future__ import annotations
-
 import dataclasses
 import json
 import re

@@ -1,7 +1,5 @@
 """Check the router's response and upstream calls against a graph-router case."""
 
-from __future__ import annotations
-
 import gzip
 import json
 import re

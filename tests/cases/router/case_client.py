@@ -1,7 +1,5 @@
 """Send the request of a router case verbatim and capture the response."""
 
-from __future__ import annotations
-
 import asyncio
 import gzip
 import json
@@ -53,7 +51,7 @@ async def _read_response(
         if head is None or http_reader.is_bodiless(head, method):
             return head, b""
         return head, await http_reader.read_body(reader, head, to_end=True)
-    except (ConnectionError, asyncio.IncompleteReadError):
+    except ConnectionError, asyncio.IncompleteReadError:
         return None, b""
 
 

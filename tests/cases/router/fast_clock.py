@@ -3,8 +3,6 @@
 Timers and `loop.time()` are scaled. Socket I/O runs at normal speed.
 """
 
-from __future__ import annotations
-
 import asyncio
 import selectors
 

@@ -3,8 +3,6 @@
 An unknown field fails the case.
 """
 
-from __future__ import annotations
-
 import asyncio
 import functools
 import json

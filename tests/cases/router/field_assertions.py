@@ -1,7 +1,5 @@
 """Check the router's responses and step calls against a field case."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator, Mapping
 from itertools import pairwise

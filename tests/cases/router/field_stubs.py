@@ -1,7 +1,5 @@
 """Stub servers for the steps of a field case, with one response per URL."""
 
-from __future__ import annotations
-
 import asyncio
 import base64
 import gzip
@@ -66,7 +64,7 @@ class Stubs:
             try:
                 while await self._handle_request(scheme, reader, writer):
                     pass
-            except (ConnectionError, asyncio.IncompleteReadError, asyncio.CancelledError):
+            except ConnectionError, asyncio.IncompleteReadError, asyncio.CancelledError:
                 pass
             finally:
                 writer.close()

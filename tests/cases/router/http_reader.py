@@ -1,7 +1,5 @@
 """A minimal HTTP/1.1 message reader for asyncio streams."""
 
-from __future__ import annotations
-
 import asyncio
 from dataclasses import dataclass
 

@@ -1,7 +1,5 @@
 """Run the router in the test process, assembled as the `router` command does it."""
 
-from __future__ import annotations
-
 import socket
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager

@@ -1,7 +1,5 @@
 """An upstream client that redirects the hosts of a field case to local stubs."""
 
-from __future__ import annotations
-
 import socket
 import ssl
 from collections.abc import Mapping

@@ -1,7 +1,5 @@
 """Run field cases that check a router process for leaks and graceful shutdown."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import AsyncIterator, Mapping
 from pathlib import Path

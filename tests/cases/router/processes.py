@@ -1,7 +1,5 @@
 """Run the router as a subprocess, for cases that test signals and exit codes."""
 
-from __future__ import annotations
-
 import asyncio
 import json
 import os

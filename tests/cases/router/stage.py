@@ -4,8 +4,6 @@ The router runs in this process unless the case sends signals. A corrected expec
 the case's keys and add `refused` (part of the startup error) or `warned` (part of a warning).
 """
 
-from __future__ import annotations
-
 import asyncio
 import json
 from typing import Any

@@ -1,7 +1,5 @@
 """Stub HTTP services for router cases, which record the requests they receive."""
 
-from __future__ import annotations
-
 import asyncio
 import gzip
 import json
@@ -76,7 +74,7 @@ class Services:
             try:
                 while await self._handle_request(service, reader, writer):
                     pass
-            except (ConnectionError, asyncio.IncompleteReadError, asyncio.CancelledError):
+            except ConnectionError, asyncio.IncompleteReadError, asyncio.CancelledError:
                 pass
             finally:
                 writer.close()

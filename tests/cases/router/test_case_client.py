@@ -1,7 +1,5 @@
 """The clients of the router cases know where a response ends."""
 
-from __future__ import annotations
-
 import asyncio
 
 import pytest

@@ -1,7 +1,5 @@
 """A router case runs under the compatibility mode that it is given."""
 
-from __future__ import annotations
-
 from tests.cases.case_loader import CaseRun
 from tests.cases.router import stage
 

@@ -1,7 +1,5 @@
 """TLS contexts with a self-signed certificate for the HTTPS stubs of a case."""
 
-from __future__ import annotations
-
 import ssl
 import tempfile
 from collections.abc import Mapping

@@ -1,7 +1,5 @@
 """Admission of names, replica bounds and deployment modes."""
 
-from __future__ import annotations
-
 import pytest
 
 from ingressctl.api.kserve.inferenceservices import MODE_ANNOTATION

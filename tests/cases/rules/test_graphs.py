@@ -1,7 +1,5 @@
 """Step URLs and readiness of an InferenceGraph under `--compat kserve`."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.unit.sources.kserve.inferencegraph.builders import (

@@ -1,7 +1,5 @@
 """Step dependencies, nested nodes, zero weights and the write timeout of the router."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.cases.case_loader import CaseRun

@@ -1,7 +1,5 @@
 """Routes, workloads and status of an InferenceService under `--compat kserve`."""
 
-from __future__ import annotations
-
 import json
 
 import pytest

@@ -1,7 +1,5 @@
 """A model server with the Responses, Messages and audio APIs."""
 
-from __future__ import annotations
-
 import json
 
 from aiohttp import web

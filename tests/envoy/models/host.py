@@ -1,7 +1,5 @@
 """Serve a model host with `up`, a real Envoy and mock servers."""
 
-from __future__ import annotations
-
 import contextlib
 import io
 import json

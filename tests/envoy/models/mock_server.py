@@ -1,7 +1,5 @@
 """A model server with OpenAI's chat API, which records the requests that reach it."""
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 import json

@@ -1,7 +1,5 @@
 """A model has the keys, tokens and limits of its own service, and of no other."""
 
-from __future__ import annotations
-
 import asyncio
 import json
 

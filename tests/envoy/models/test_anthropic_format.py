@@ -1,7 +1,5 @@
 """A request with Anthropic's version header gets the model list and errors in that API's format."""
 
-from __future__ import annotations
-
 from datetime import datetime
 
 from tests.access.builders import secret

@@ -1,7 +1,5 @@
 """The unmodified OpenAI and Anthropic clients for JavaScript, in Node and in Chromium."""
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 import json

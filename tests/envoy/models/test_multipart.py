@@ -1,7 +1,5 @@
 """The multipart scanner in a real Envoy agrees with Python's `email`, or refuses the body."""
 
-from __future__ import annotations
-
 import email.parser
 import email.policy
 import random

@@ -1,7 +1,5 @@
 """The unmodified `openai` client against the model host."""
 
-from __future__ import annotations
-
 import asyncio
 import json
 import ssl

@@ -1,7 +1,5 @@
 """Requests to the model host, through `up` and a real Envoy."""
 
-from __future__ import annotations
-
 import asyncio
 import gzip
 import json

@@ -1,7 +1,5 @@
 """The body scanner in a real Envoy agrees with Python's `json`, for valid and damaged bodies."""
 
-from __future__ import annotations
-
 import json
 import random
 from collections import Counter

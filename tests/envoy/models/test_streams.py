@@ -1,7 +1,5 @@
 """Slow, long and failing responses, through the gateway's hops and the activator."""
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 import shlex

@@ -1,7 +1,5 @@
 """Token usage and time to first byte, in the access log and in a real Prometheus."""
 
-from __future__ import annotations
-
 import asyncio
 import json
 from dataclasses import replace

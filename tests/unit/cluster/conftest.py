@@ -1,7 +1,5 @@
 """Fixtures for an in-memory API server and a client connected to it."""
 
-from __future__ import annotations
-
 from collections.abc import AsyncIterator
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """The work queue: deduplication, priorities, exclusive processing and backoff."""
 
-from __future__ import annotations
-
 import asyncio
 
 import pytest

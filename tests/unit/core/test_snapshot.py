@@ -1,7 +1,5 @@
 """Snapshots, and the recording of their lookups."""
 
-from __future__ import annotations
-
 from ingressctl.api.refs import Raw, Ref
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Claim, Lookup, Reader, Snapshot, precedence

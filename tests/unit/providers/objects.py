@@ -1,7 +1,5 @@
 """Helpers for testing how providers read existing routing objects."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import yaml

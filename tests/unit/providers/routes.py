@@ -1,7 +1,5 @@
 """A sample route that exercises the features a provider must render."""
 
-from __future__ import annotations
-
 from ingressctl.api.refs import Owner, Raw, Ref
 from ingressctl.core.model import (
     ANY,

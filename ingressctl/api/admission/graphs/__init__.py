@@ -4,8 +4,6 @@
 checks, workload settings and cycles across graphs. `warnings` reports fields that have no effect.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping
 
 from ingressctl.api.admission import modes

@@ -4,8 +4,6 @@ A path that does not parse never matches. An all-matches query, a multipath or a
 matches. Inside a query, `&&` is part of the operand and not an operator.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

@@ -3,8 +3,6 @@
 Other graphs are read as raw objects, so references from invalid graphs count too.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from functools import cache

@@ -3,8 +3,6 @@
 KServe cannot have stored these fields, so no compatibility switch disables the rules.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

@@ -3,8 +3,6 @@
 Step durations need a unit, KServe's timeouts are integer seconds, and `retries` is an object.
 """
 
-from __future__ import annotations
-
 import re
 from typing import Any
 
@@ -48,6 +46,6 @@ def _guess_seconds(value: Any) -> int:
         return int(value)
     try:
         seconds = durations.parse_nanoseconds(str(value)) / 1e9
-    except (ValueError, OverflowError):
+    except ValueError, OverflowError:
         return 5
     return max(1, round(seconds))

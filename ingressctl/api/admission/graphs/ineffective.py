@@ -1,7 +1,5 @@
 """Warnings about InferenceGraph fields that have no effect."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from ingressctl.api.admission.graphs import conditions, locations, structure

@@ -4,8 +4,6 @@ Admission applies them in every compatibility mode. The router is more lenient: 
 weights that do not sum to 100, and a resolved step has both a name and a URL.
 """
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Iterator

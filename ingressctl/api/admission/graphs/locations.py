@@ -1,7 +1,5 @@
 """Iteration over a graph's nodes and steps, with their locations for error messages."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

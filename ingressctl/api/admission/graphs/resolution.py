@@ -4,8 +4,6 @@ The controller adds a URL next to each service or graph name. The router has no 
 step with only a name would fail on every request.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from ingressctl.api.admission.graphs import locations

@@ -1,7 +1,5 @@
 """Validation of node and step settings that would otherwise fail at request time."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from ingressctl.api import dns

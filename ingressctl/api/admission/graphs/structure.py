@@ -3,8 +3,6 @@
 Traversal is iterative because user-supplied graphs can be arbitrarily deep.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 
 from ingressctl.api.admission.graphs import locations

@@ -1,7 +1,5 @@
 """Validation of a graph's workload settings: name length, timeouts and scaling."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 
 from ingressctl.api import dns

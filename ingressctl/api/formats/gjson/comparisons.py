@@ -5,8 +5,6 @@ comparing it with a number. With `typed`, the two are unequal instead, and an op
 && b<1` is read as its leading number.
 """
 
-from __future__ import annotations
-
 import operator
 from collections.abc import Callable
 from typing import Any

@@ -4,8 +4,6 @@ Common forms are evaluated by `fast_path` with pygjson, which is several times f
 and platforms without pygjson, decode the whole document.
 """
 
-from __future__ import annotations
-
 from functools import lru_cache
 
 from ingressctl.api.formats.gjson import fast_path

@@ -4,8 +4,6 @@ The first of duplicate keys wins. NaN or excessive nesting makes the document in
 library's decoder is used because orjson cannot be configured this way.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from array import array
@@ -55,7 +53,7 @@ def decode_utf8(document: bytes) -> str:
 def exceeds_max_depth(document: bytes) -> bool:
     """Return whether valid JSON is nested more deeply than Go allows.
 
-    Since Python 3.12, the recursion limit no longer stops the decoders before that depth.
+    Python's recursion limit does not stop the decoders before that depth.
     """
     if len(document) <= 2 * GO_MAX_DEPTH:  # each level takes two brackets
         return False

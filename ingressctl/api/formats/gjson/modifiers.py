@@ -4,8 +4,6 @@ A modifier without a result returns MISSING. Some return an array even for a mis
 `nope|@keys` is the empty array, which exists.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable, Iterator
 from typing import Any

@@ -12,8 +12,6 @@ A component means different things for an object and for an array: ``0`` is a ke
 an index of the second. So each suffix of the path is compiled once for both, into a `Segment`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import contextmanager
 from typing import Any

@@ -3,8 +3,6 @@
 The syntax, including edge cases, follows tidwall/gjson 1.18 as used by KServe's router.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable
 

@@ -1,7 +1,5 @@
 """The compiled segments of a gjson path and their evaluation."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import Any
 

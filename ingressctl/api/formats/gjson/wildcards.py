@@ -4,8 +4,6 @@ A pattern is split at each star and the pieces are searched from left to right. 
 therefore bounded by text length times pattern length, even for hostile input.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable
 

@@ -1,7 +1,5 @@
 """The budget that all Go templates of one object share."""
 
-from __future__ import annotations
-
 from typing import Any
 
 MAX_STEPS = 100_000

@@ -1,7 +1,5 @@
 """Durations in Go and Gateway API syntax, such as `1m30s` or `500ms`."""
 
-from __future__ import annotations
-
 import re
 from decimal import Decimal
 

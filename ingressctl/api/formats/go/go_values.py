@@ -1,7 +1,5 @@
 """Parse booleans, numbers and signed durations as Go does, with Go's error messages."""
 
-from __future__ import annotations
-
 import math
 import re
 
@@ -68,7 +66,7 @@ def parse_duration(text: str) -> float:
     sign = text[0] if text.startswith(("+", "-")) else ""
     try:
         nanoseconds = durations.parse_nanoseconds(text.removeprefix(sign))
-    except (ValueError, ArithmeticError):
+    except ValueError, ArithmeticError:
         nanoseconds = None
     if nanoseconds is None or nanoseconds >= 1 << 63:
         is_number = re.fullmatch(r"[+-]?[0-9]+(\.[0-9]*)?", text)

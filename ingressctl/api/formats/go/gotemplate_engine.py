@@ -7,8 +7,6 @@ Importing gotpl takes about 0.1 s, so this module is only loaded for templates t
 field substitution.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterator, Mapping
 from contextvars import ContextVar

@@ -1,7 +1,5 @@
 """The types and limits that `gotemplate` shares with its engine."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 MAX_SOURCE = 64 * 1024

@@ -4,8 +4,6 @@ The API server stores 100.0 as 100. Go rejects a value that overflows the field'
 of the schema.
 """
 
-from __future__ import annotations
-
 from typing import Annotated, Any
 
 import msgspec

@@ -1,7 +1,5 @@
 """Field paths as they appear in findings, such as ``spec.canary[0].name``."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from functools import lru_cache

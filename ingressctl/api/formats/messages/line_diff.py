@@ -4,8 +4,6 @@ difflib takes cubic time when lines repeat, as they do in YAML. So it only gets 
 are cut at rare lines that occur equally often in both texts, as in Git's patience diff.
 """
 
-from __future__ import annotations
-
 from bisect import bisect
 from collections import defaultdict
 from collections.abc import Hashable, Iterator, Sequence

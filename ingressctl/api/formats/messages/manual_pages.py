@@ -1,7 +1,5 @@
 """Cite the manual so that a user without a checkout can open it."""
 
-from __future__ import annotations
-
 import re
 
 PAGE = re.compile(r"(?<![\w/.-])(?<!explain )docs/(?:[\w-]+/)*[\w-]+\.md(?:#[\w-]+)?")

@@ -5,8 +5,6 @@ cannot access. The mask covers the values of environment variables, the login an
 URI, and every value whose field or flag is named like a credential.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from functools import lru_cache

@@ -1,7 +1,5 @@
 """Read msgspec's validation errors, which have the path of the field only in their text."""
 
-from __future__ import annotations
-
 
 def split(error: Exception, root: str = "") -> tuple[str, str]:
     """Return the path of the invalid field, starting at `root`, and what is wrong with it."""

@@ -1,7 +1,5 @@
 """Conversion of pydantic errors to user-facing messages."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Spelling suggestions, articles, short lists and whole-word searches, for messages and hints."""
 
-from __future__ import annotations
-
 import difflib
 import re
 from collections.abc import Iterable, Sequence

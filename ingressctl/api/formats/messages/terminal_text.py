@@ -4,8 +4,6 @@ GitHub Actions runs a line that starts with ``::`` as a command, even if it is i
 Azure Pipelines also run ``##[`` or ``##vso[`` anywhere in a line.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 

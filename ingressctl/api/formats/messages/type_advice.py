@@ -1,7 +1,5 @@
 """Tell a user how to write a value that has the wrong type."""
 
-from __future__ import annotations
-
 import re
 
 

@@ -5,8 +5,6 @@ Error messages describe the problem without quoting the Secret's contents.
 
 # ruff: noqa: PLC0415 - cryptography is slow to import, and most commands never read a Secret.
 
-from __future__ import annotations
-
 import base64
 import math
 from collections.abc import Iterable, Mapping
@@ -153,7 +151,7 @@ def _load_key(pem: bytes) -> PrivateKeyTypes:
         key = load_pem_private_key(pem, None, unsafe_skip_rsa_key_validation=True)
     except TypeError:
         raise CertificateError(f"{KEY_FIELD} is encrypted; remove its passphrase") from None
-    except (ValueError, UnsupportedAlgorithm):
+    except ValueError, UnsupportedAlgorithm:
         raise CertificateError(f"{KEY_FIELD} is not a valid PEM private key") from None
     _validate_key(key)
     return key

@@ -4,8 +4,6 @@ A tenant's URL makes the gateway send a request, so the syntax is narrow enough 
 reads the same host and path.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 from typing import NamedTuple

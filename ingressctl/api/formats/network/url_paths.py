@@ -1,7 +1,5 @@
 """Check URL paths that are written into a gateway's configuration as they are."""
 
-from __future__ import annotations
-
 import re
 
 _PREFIX = re.compile(r"(/[A-Za-z0-9_-][A-Za-z0-9._-]{0,62}){0,8}/?")

@@ -4,8 +4,6 @@ A host may contain uppercase or non-ASCII letters or end with a dot. DNS and the
 IDNA form, so a host that has none is invalid.
 """
 
-from __future__ import annotations
-
 import re
 from functools import lru_cache
 from typing import NamedTuple

@@ -5,8 +5,6 @@ documentation also uses globs such as ``Test-Header-*`` and ``*Trace-Id*``, so a
 text if the pattern has no other regex syntax.
 """
 
-from __future__ import annotations
-
 import re
 
 from ingressctl.api.formats.regexes import re2

@@ -1,7 +1,5 @@
 """Evaluate regular expressions with RE2, the engine of Envoy, whose syntax Go shares."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Hashable
 from functools import lru_cache

@@ -1,7 +1,5 @@
 """Derive example strings from the regular expressions in routes."""
 
-from __future__ import annotations
-
 import re
 import string
 from functools import lru_cache
@@ -43,7 +41,7 @@ def get_literal_prefix(pattern: str) -> str:
 def _parse(pattern: str) -> Any:
     try:
         return () if "[[:" in pattern else _parser.parse(pattern)
-    except (re.error, OverflowError, RecursionError):
+    except re.error, OverflowError, RecursionError:
         return ()
 
 

@@ -1,7 +1,5 @@
 """Validate the serving container, sidecars and init containers of a revision."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 

@@ -1,7 +1,5 @@
 """Fill in the defaults of a Service, Configuration, Revision, Route or DomainMapping."""
 
-from __future__ import annotations
-
 import itertools
 from collections.abc import Sequence
 from typing import Any

@@ -3,10 +3,8 @@
 Messages use the text of Knative's webhook, so that they match what kubectl would print.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Iterator, Mapping
-from typing import Any, TypeVar
+from typing import Any
 
 from ingressctl.api.formats.go import integers
 from ingressctl.api.formats.messages import spelling, type_advice
@@ -16,7 +14,6 @@ from ingressctl.api.refusals import FieldError
 
 MAX_INT32 = 2**31 - 1
 
-_T = TypeVar("_T")
 _TYPE_NAMES = {
     dict: "a mapping",
     list: "a list",
@@ -120,7 +117,7 @@ class Node(Record):
         """Return a refusal of a field's absence."""
         return self.refuse(key, format_absence(key), remedy or f"set {key}")
 
-    def _get(self, key: str, expected: type[_T]) -> _T | None:
+    def _get[T](self, key: str, expected: type[T]) -> T | None:
         value = self.data.get(key)
         if value is None or type(value) is expected:
             return value

@@ -1,7 +1,5 @@
 """Validate the names, labels and annotations of Knative's objects and revision templates."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

@@ -1,7 +1,5 @@
 """Validate the internal networking kinds, KIngress and ServerlessService."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from ingressctl.api import limits

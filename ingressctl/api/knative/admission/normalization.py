@@ -4,8 +4,6 @@ Go omits the zero value of a plain field but keeps that of a pointer, so `readOn
 its absence and `automountServiceAccountToken: false` does not.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

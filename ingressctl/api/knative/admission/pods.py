@@ -1,7 +1,5 @@
 """Validate the spec of a revision: a restricted pod spec, timeouts and concurrency."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from ingressctl.api import dns

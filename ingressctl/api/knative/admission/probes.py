@@ -3,8 +3,6 @@
 A readiness probe without periodSeconds is Knative's own: the queue-proxy repeats it rapidly.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from ingressctl.api.knative.admission import fields

@@ -1,7 +1,5 @@
 """Validate spec.traffic of a Service or Route."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Iterator

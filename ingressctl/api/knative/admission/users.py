@@ -1,7 +1,5 @@
 """Maintain and protect the annotations that name who created and last changed an object."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 
 from ingressctl.api.knative.admission.fields import Node

@@ -1,7 +1,5 @@
 """Validate a Service, Configuration, Revision, Route or DomainMapping after defaulting."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Mapping
 
 from ingressctl.api.knative.admission import (

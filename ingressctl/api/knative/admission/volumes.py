@@ -1,7 +1,5 @@
 """Default and validate the volumes of a revision and their mounts."""
 
-from __future__ import annotations
-
 import posixpath
 from collections.abc import Iterator, Mapping
 

@@ -1,7 +1,5 @@
 """Find the settings of a revision template that are accepted but should be changed."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator
 

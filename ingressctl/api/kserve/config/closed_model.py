@@ -1,7 +1,5 @@
 """The base of settings in which a misspelled field must not be ignored."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from pydantic import BaseModel, ConfigDict, model_validator

@@ -7,8 +7,6 @@ Knative protects its examples with a checksum. KServe does not, so an example va
 the user if it differs from both the active value and KServe's default.
 """
 
-from __future__ import annotations
-
 import re
 import zlib
 from collections.abc import Callable, Iterator, Mapping
@@ -191,7 +189,7 @@ def _check_key(key: str, model: type[BaseModel], text: str | None) -> Iterator[C
         values = configmaps.decode(text, key=key)
         if key == "service":
             model.model_validate(configmaps.fold_keys(model, values))
-    except (ConfigError, ValidationError):
+    except ConfigError, ValidationError:
         if key == "service":
             yield ConfigNotice("ignored", key)
         return

@@ -5,13 +5,11 @@ match case-insensitively, the last duplicate wins, and unknown keys are ignored.
 by input text, because all services share one configuration.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Mapping
 from functools import lru_cache
-from typing import Annotated, Any, ClassVar, Literal, TypeVar
+from typing import Annotated, Any, ClassVar, Literal
 
 from pydantic import (
     AfterValidator,
@@ -84,9 +82,6 @@ KSERVE_DEFAULTS: Mapping[str, Mapping[str, Any]] = {
     },
 }
 """The configuration that KServe installs by default."""
-
-
-C = TypeVar("C", bound=BaseModel)
 
 
 class ConfigError(ValueError):
@@ -330,7 +325,7 @@ def _fold_inner(annotation: Any, value: Any) -> Any:
     return fold_keys(annotation, value) if nested and isinstance(value, dict) else value
 
 
-def _load(model: type[C], text: str | None, *, key: str) -> C:
+def _load[C: BaseModel](model: type[C], text: str | None, *, key: str) -> C:
     return model() if text is None else validate(model, decode(text, key=key), key=key)
 
 
@@ -351,7 +346,7 @@ def _load_ingress_fields(text: str | None, *names: str) -> IngressConfig:
     return validate(IngressConfig, selected, key="ingress")
 
 
-def validate(model: type[C], values: Mapping[str, Any], *, key: str) -> C:
+def validate[C: BaseModel](model: type[C], values: Mapping[str, Any], *, key: str) -> C:
     """Convert a key's decoded JSON to its model. Raises ConfigError."""
     try:
         return model.model_validate(fold_keys(model, values))

@@ -3,8 +3,6 @@
 The limits are those of Gateway API, the strictest of the gateways.
 """
 
-from __future__ import annotations
-
 import re
 from functools import lru_cache
 from typing import Annotated, Literal, Self

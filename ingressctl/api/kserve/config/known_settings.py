@@ -3,8 +3,6 @@
 They are listed, so that KServe is never credited with a setting that ingressctl adds.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Mapping
 from functools import lru_cache

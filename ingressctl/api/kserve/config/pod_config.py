@@ -3,19 +3,15 @@
 Every key is optional. The defaults are those of the ConfigMap that KServe installs.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from functools import lru_cache
-from typing import Annotated, Any, Literal, TypeVar
+from typing import Annotated, Any, Literal
 
 from pydantic import AfterValidator, Field, StrictBool, StrictInt, StrictStr
 
 from ingressctl.api.formats import quantities
 from ingressctl.api.kserve.config import configmaps
 from ingressctl.api.kserve.config.configmaps import ConfigModel
-
-C = TypeVar("C", bound=ConfigModel)
 
 
 def _check_quantity(text: str) -> str:
@@ -144,7 +140,7 @@ _STOCK_MODELCAR = {"enableModelcar": True, "uidModelcar": 1010}
 
 
 @lru_cache(maxsize=64)
-def parse(model: type[C], text: str | None) -> C:
+def parse[C: ConfigModel](model: type[C], text: str | None) -> C:
     """Parse a key. Missing and empty values get their defaults. Raises ConfigError."""
     key = KEYS[model]
     values = _drop_empty(configmaps.decode(text or "{}", key=key))

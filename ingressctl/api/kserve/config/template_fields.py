@@ -1,7 +1,5 @@
 """The fields that KServe's domainTemplate and pathTemplate can use."""
 
-from __future__ import annotations
-
 DOMAIN_STRINGS = frozenset({"Name", "Namespace", "IngressDomain"})
 DOMAIN_MAPS = frozenset({"Annotations", "Labels"})
 PATH_STRINGS = frozenset({"Name", "Namespace"})

@@ -1,7 +1,5 @@
 """Tenant policies: the hosts, gateways, model names and annotations that a namespace may use."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from fnmatch import fnmatchcase
 from typing import Annotated

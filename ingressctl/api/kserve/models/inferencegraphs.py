@@ -4,8 +4,6 @@ KServe's fields follow its full CRD, and all extensions are optional. A test kee
 consistent with the msgspec view in `kserve/inferencegraphs.py`.
 """
 
-from __future__ import annotations
-
 from typing import Annotated, Any, Literal
 
 from pydantic import AfterValidator, Field, WithJsonSchema

@@ -4,8 +4,6 @@ The schema is as strict as KServe's, except that a canary's model needs no name.
 fields consistent with the msgspec view in `kserve/inferenceservices.py`.
 """
 
-from __future__ import annotations
-
 from typing import Any, Literal
 
 from pydantic import Field

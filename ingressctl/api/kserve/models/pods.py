@@ -4,8 +4,6 @@ Types are strict, so a number is not accepted as a string. Undeclared fields are
 validation. As in the API server, null counts as absent.
 """
 
-from __future__ import annotations
-
 from typing import Annotated, Any
 
 from pydantic import AfterValidator, BaseModel, BeforeValidator, ConfigDict, Field

@@ -1,7 +1,5 @@
 """The ServingRuntime and ClusterServingRuntime v1alpha1 fields used for selection."""
 
-from __future__ import annotations
-
 from pydantic import Field
 
 from ingressctl.api.kserve.models.inferenceservices import Metadata

@@ -1,7 +1,5 @@
 """The ClusterStorageContainer v1alpha1 model."""
 
-from __future__ import annotations
-
 from typing import Literal
 
 from ingressctl.api.kserve.models.inferenceservices import Metadata

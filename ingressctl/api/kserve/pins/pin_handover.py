@@ -5,8 +5,6 @@ revision is not accepted first needs a hold (`rollout_holds`), which KServe must
 The Knative objects are the evidence, because the progress can be missing or outdated.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from ingressctl.api import dns

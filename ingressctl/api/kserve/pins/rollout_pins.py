@@ -3,8 +3,6 @@
 The state is in the service's progress, and on the objects that `route_pins` describes.
 """
 
-from __future__ import annotations
-
 import zlib
 
 from ingressctl.api.formats.mappings import get_text

@@ -4,8 +4,6 @@ The annotation marks the pin, and names the stable revision. The Knative Service
 Knative copies it from there, so a Route that is created again is pinned from its first moment.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from typing import Any
 

@@ -1,7 +1,5 @@
 """A partial schema of Contour's HTTPProxy, for actions and the fields that users influence."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from ingressctl.api.refs import Raw

@@ -1,7 +1,5 @@
 """The schemas of Gateway API's Gateway and ReferenceGrant."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from ingressctl.api.dns import is_address

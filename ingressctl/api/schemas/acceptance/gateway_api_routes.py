@@ -3,8 +3,6 @@
 The cluster's release channel is unknown, so they reject only what both channels reject.
 """
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict
 from collections.abc import Iterator, Mapping

@@ -1,7 +1,5 @@
 """Validate the objects that a provider has generated, before any of them is written."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """The CRD of InferencePool v1. Releases after 1.5 no longer require a picker."""
 
-from __future__ import annotations
-
 from ingressctl.api.schemas.acceptance.schema import (
     TEXT,
     choice,

@@ -1,7 +1,5 @@
 """The schema of Istio's DestinationRule. The rules of locality load balancing are not checked."""
 
-from __future__ import annotations
-
 import math
 from collections.abc import Iterator
 

@@ -1,7 +1,5 @@
 """The schema of Istio's Gateway."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from ingressctl.api.dns import is_address

@@ -1,7 +1,5 @@
 """The schema of Istio's VirtualService."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from http import HTTPStatus

@@ -1,7 +1,5 @@
 """The schemas of Istio's authorization and authentication policies."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

@@ -1,7 +1,5 @@
 """The schemas of the values that several of Istio's kinds have."""
 
-from __future__ import annotations
-
 import ipaddress
 import re
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """The schema of each kind, and the component that rejects an object which violates it."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from functools import cache
 from importlib import import_module

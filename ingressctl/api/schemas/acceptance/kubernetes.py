@@ -1,7 +1,5 @@
 """The schemas of names, object metadata and the Ingress."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

@@ -4,8 +4,6 @@ As in the API server, a null field counts as absent and defaults are filled in f
 rules then see only values of the right types with all required fields, so they need no guards.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Hashable, Iterable, Iterator, Mapping
 from functools import lru_cache

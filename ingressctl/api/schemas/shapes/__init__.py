@@ -6,8 +6,6 @@ types. A mismatch is reported with its field path and the object is excluded. Fo
 only the metadata is checked.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 import msgspec

@@ -1,7 +1,5 @@
 """The shape of Contour's HTTPProxy."""
 
-from __future__ import annotations
-
 from ingressctl.api.schemas.shapes.gateway_api import HeaderModifier
 from ingressctl.api.schemas.shapes.istio import StringMatch
 from ingressctl.api.schemas.shapes.kubernetes import (

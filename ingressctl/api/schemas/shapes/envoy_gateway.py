@@ -1,7 +1,5 @@
 """The shapes of Envoy Gateway's policies."""
 
-from __future__ import annotations
-
 from ingressctl.api.schemas.shapes.kubernetes import JsonObject, ObjectShape, Shape, Text
 
 

@@ -1,7 +1,5 @@
 """The shapes of the Gateway API's kinds."""
 
-from __future__ import annotations
-
 import msgspec
 
 from ingressctl.api.schemas.shapes.kubernetes import (

@@ -1,7 +1,5 @@
 """The shapes of the two InferencePool kinds."""
 
-from __future__ import annotations
-
 from ingressctl.api.schemas.shapes.kubernetes import Number, ObjectShape, Shape, Text
 
 

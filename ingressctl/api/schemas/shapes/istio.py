@@ -1,7 +1,5 @@
 """The shapes of Istio's kinds."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import msgspec

@@ -1,7 +1,5 @@
 """The shapes of KServe's kinds."""
 
-from __future__ import annotations
-
 from ingressctl.api.schemas.shapes.kubernetes import (
     Address,
     Condition,

@@ -1,7 +1,5 @@
 """The base of all shapes, and the shapes of Kubernetes' own kinds."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import msgspec

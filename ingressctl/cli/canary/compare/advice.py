@@ -1,7 +1,5 @@
 """Explain why a comparison could not be made, or why its result may mislead."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from http import HTTPStatus
 

@@ -1,7 +1,5 @@
 """Keep the differences, and the requests that caused them, in temporary files."""
 
-from __future__ import annotations
-
 import json
 import os
 import shutil

@@ -1,7 +1,5 @@
 """Find the address, headers and paths with which the tag of one version is called."""
 
-from __future__ import annotations
-
 from urllib.parse import urlsplit
 
 from ingressctl.api.formats.mappings import get_text

@@ -1,11 +1,9 @@
 """The flags of `canary compare`."""
 
-from __future__ import annotations
-
 import math
 from collections.abc import Callable
 from dataclasses import dataclass, field
-from typing import Annotated, ClassVar, TypeVar
+from typing import Annotated, ClassVar
 
 import typer
 
@@ -14,8 +12,6 @@ from ingressctl.api.comparison.criteria import Criteria
 from ingressctl.cli.exit_status import CommandError
 
 MAX_CONCURRENCY = 64
-
-_T = TypeVar("_T")
 
 
 @dataclass(frozen=True, slots=True)
@@ -155,12 +151,12 @@ class CompareFlags:
         )
 
 
-def _parse(flag: str, text: str, parse: Callable[[str], _T]) -> _T:
+def _parse[T](flag: str, text: str, parse: Callable[[str], T]) -> T:
     try:
         return parse(text)
     except ValueError as error:
         raise CommandError.of(f"invalid {flag} {text!r}", str(error)) from None
 
 
-def _parse_optional(flag: str, text: str, parse: Callable[[str], _T]) -> _T | None:
+def _parse_optional[T](flag: str, text: str, parse: Callable[[str], T]) -> T | None:
     return _parse(flag, text, parse) if text else None

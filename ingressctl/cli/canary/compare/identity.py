@@ -5,8 +5,6 @@ version, provided that the gateway routes by host at all. Neither shows which re
 a cluster's status does, and so does a header that only `ingressctl up` adds.
 """
 
-from __future__ import annotations
-
 import re
 
 from ingressctl.api.comparison.requests import Request

@@ -1,7 +1,5 @@
 """Wait until no terminating pod of an earlier model can answer for a variant."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Iterator, Sequence
 

@@ -1,7 +1,5 @@
 """Print the result of a comparison as one screen of text, or in full as JSON or YAML."""
 
-from __future__ import annotations
-
 import json
 import shlex
 from collections.abc import Iterator, Mapping, Sequence
@@ -62,7 +60,7 @@ def print_report(report: Report, output_format: str, printer: Printer) -> None:
 
 def _format_text(report: Report) -> Iterator[str]:
     tally, findings = report.tally, report.tally.findings
-    rows = tuple(map(_format_side, report.sides, tally.sides))
+    rows = tuple(map(_format_side, report.sides, tally.sides, strict=True))
     yield from (*table_format.format_lines(TextTable(_SIDE_TITLES, rows), titles=True), "")
     if findings.difference_count:
         titles = ("LINE", "PATH", *(side.tag.upper() for side in report.sides))
@@ -181,7 +179,7 @@ def _shorten(text: str) -> str:
 
 def _to_json(report: Report) -> dict[str, Any]:
     tally, findings, criteria = report.tally, report.tally.findings, report.criteria
-    stable, canary = map(_side_to_json, report.sides, tally.sides)
+    stable, canary = map(_side_to_json, report.sides, tally.sides, strict=True)
     required_rows = criteria.min_row_agreement
     return {
         "object": report.ref._asdict(),

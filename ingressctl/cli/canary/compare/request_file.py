@@ -1,7 +1,5 @@
 """Load the requests that -d names, and validate all of them before the first is sent."""
 
-from __future__ import annotations
-
 import io
 import os
 import pickle

@@ -1,7 +1,5 @@
 """Choose the host and the header through which a comparison reaches a tag."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from urllib.parse import urlsplit
 

@@ -1,7 +1,5 @@
 """Run `canary compare` from its flags to its result."""
 
-from __future__ import annotations
-
 import asyncio
 import gc
 import signal

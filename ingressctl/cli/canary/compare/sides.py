@@ -1,7 +1,5 @@
 """Select the two versions to compare, and check that their tags lead to different, ready models."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from ingressctl.api.formats.mappings import get_mapping, get_text

@@ -1,7 +1,5 @@
 """Follow Flux's and Argo CD's objects from the units that contain them to those they deploy."""
 
-from __future__ import annotations
-
 import os
 import re
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence

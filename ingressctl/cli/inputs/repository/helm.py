@@ -1,7 +1,5 @@
 """Render a collected chart with Helm 3 or 4. Nothing is downloaded unless the user allows it."""
 
-from __future__ import annotations
-
 import os.path
 import shutil
 import tempfile

@@ -4,8 +4,6 @@ A unit is a file, kustomization or chart. Only the units that changed are built,
 deployers, such as an Argo CD Application. When in doubt, the change is simulated as usual.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """Run kustomize. Plugins and KRM functions are never enabled."""
 
-from __future__ import annotations
-
 import os.path
 import re
 import shutil

@@ -1,7 +1,5 @@
 """Run kustomize or Helm on untrusted input: with limits, and without access to a cluster."""
 
-from __future__ import annotations
-
 import os
 import signal
 import subprocess

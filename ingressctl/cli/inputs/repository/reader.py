@@ -1,7 +1,5 @@
 """Read the folders of -R: select what is deployed, and build the units that matter."""
 
-from __future__ import annotations
-
 import os.path
 from collections.abc import Collection, Iterator, Mapping
 from functools import partial

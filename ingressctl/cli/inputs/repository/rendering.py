@@ -1,7 +1,5 @@
 """Turn a unit of a repository into objects, each with the file and line that it came from."""
 
-from __future__ import annotations
-
 import os.path
 import re
 from collections.abc import Iterator

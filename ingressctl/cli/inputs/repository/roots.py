@@ -7,8 +7,6 @@ A root is applied by a person or a bootstrap tool. Unless the user declares the 
 Flux's bootstrap and the Kustomizations and Applications that nothing else deploys.
 """
 
-from __future__ import annotations
-
 import os.path
 from collections.abc import Collection, Iterator, Sequence
 

@@ -1,7 +1,5 @@
 """The files that kustomizations may refer to: those of the work tree, or of a commit."""
 
-from __future__ import annotations
-
 import os
 from bisect import bisect_left
 from collections.abc import Iterable, Iterator, Mapping, Sequence

@@ -1,7 +1,5 @@
 """Make the baseline and the input comparable, although each was read on its own."""
 
-from __future__ import annotations
-
 from ingressctl.cli.inputs.loaded_manifests import LoadedManifests
 from ingressctl.core.results.outcome import Origin
 from ingressctl.plan.manifests.loader import Diagnostic

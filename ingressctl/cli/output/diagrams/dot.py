@@ -1,7 +1,5 @@
 """Render a diagram in Graphviz's DOT language."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from ingressctl.cli.output.diagrams.model import Diagram

@@ -1,7 +1,5 @@
 """Build a diagram of an InferenceGraph's nodes, steps and conditions."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 
 from ingressctl.api.formats.network import urls

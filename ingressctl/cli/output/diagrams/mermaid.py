@@ -1,7 +1,5 @@
 """Render a diagram as a Mermaid flowchart, which GitHub and GitLab display."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from ingressctl.cli.output.diagrams.model import Diagram

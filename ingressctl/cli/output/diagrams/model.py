@@ -1,7 +1,5 @@
 """A format-independent diagram of boxes and edges."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 from typing import Literal

@@ -1,7 +1,5 @@
 """Build a diagram of an object and its descendants."""
 
-from __future__ import annotations
-
 from ingressctl.cli.output.diagrams.model import Box, Diagram, Edge, Shape
 from ingressctl.plan.describe import owner_chain
 

@@ -4,8 +4,6 @@ Boxes are placed in columns by their distance from the root. The back edge of a 
 its boxes.
 """
 
-from __future__ import annotations
-
 from collections import Counter, deque
 from collections.abc import Iterator, Mapping
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """Render a diagram as an indented text tree."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """Collect the rows of the route map: one for each gateway, host and owner."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Collection, Iterable
 from dataclasses import dataclass, field

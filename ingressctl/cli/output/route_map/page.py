@@ -4,8 +4,6 @@ Input text is embedded only as JSON, which the script inserts as text nodes. The
 policy allows nothing but the page's own script and style.
 """
 
-from __future__ import annotations
-
 import base64
 import hashlib
 import json

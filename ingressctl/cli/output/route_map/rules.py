@@ -1,7 +1,5 @@
 """List the rules that the route map shows, and follow each to its final backends."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from contextlib import suppress
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """Build the table that opens the route map: a row for each service, with its models and shares."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Sequence
 from typing import Any
 

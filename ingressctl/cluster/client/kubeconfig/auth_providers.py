@@ -1,7 +1,5 @@
 """The legacy `auth-provider` entries `oidc` and `gcp`. Refreshed tokens stay in memory."""
 
-from __future__ import annotations
-
 import asyncio
 import base64
 import json
@@ -46,7 +44,7 @@ async def load_provider_credentials(provider: AuthProvider, timeout: float | Non
         problem = f"{error} is missing"
     except (aiohttp.ClientError, OSError) as error:
         problem = api_errors.describe_failure(error)
-    except (ValueError, TypeError):
+    except ValueError, TypeError:
         problem = "the configuration, token or response is malformed"
     raise KubeconfigError(f"{name} cannot get a valid token: {problem}; log in again")
 

@@ -1,7 +1,5 @@
 """Configure the official Kubernetes client for a context and keep its credentials current."""
 
-from __future__ import annotations
-
 import asyncio
 import time
 from typing import Any

@@ -1,7 +1,5 @@
 """Credentials for an API server, and those that a kubeconfig provides without a plugin."""
 
-from __future__ import annotations
-
 import base64
 import math
 import time

@@ -1,7 +1,5 @@
 """Run a client.authentication.k8s.io credential plugin."""
 
-from __future__ import annotations
-
 import asyncio
 import base64
 import contextlib

@@ -1,22 +1,18 @@
 """Parse a kubeconfig file and read the files that it references."""
 
-from __future__ import annotations
-
 import base64
 import functools
 import json
 import os
 from collections.abc import Iterable
 from pathlib import Path
-from typing import Any, TypeVar
+from typing import Any
 
 import msgspec
 import yaml
 
 from ingressctl.cluster.client.kubeconfig.errors import KubeconfigError
 from ingressctl.cluster.client.kubeconfig.schema import Kubeconfig, NamedEntry
-
-T = TypeVar("T")
 
 
 class _Loader(yaml.SafeLoader):
@@ -43,7 +39,7 @@ def read_kubeconfig(path: str) -> Kubeconfig | None:
     return config
 
 
-def decode(data: bytes, schema: type[T], source: str) -> T:
+def decode[T](data: bytes, schema: type[T], source: str) -> T:
     """Decode JSON or YAML. Errors give a position but never quote the text, which is secret."""
     try:
         document = _parse(data)

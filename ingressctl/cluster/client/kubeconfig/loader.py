@@ -1,11 +1,8 @@
 """Merge kubeconfig files and select a cluster and a user, as client-go's clientcmd does."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Sequence
 from pathlib import Path
-from typing import TypeVar
 
 from kubernetes.aio.config import incluster_config
 
@@ -21,8 +18,6 @@ from ingressctl.cluster.client.kubeconfig.schema import (
     NamedUser,
     User,
 )
-
-Entry = TypeVar("Entry", bound=NamedEntry)
 
 
 class ResolvedContext(Record):
@@ -76,7 +71,7 @@ def _merge(files: Sequence[Kubeconfig]) -> Kubeconfig:
     )
 
 
-def _find(entries: Sequence[Entry], kind: str, name: str, source: str) -> Entry:
+def _find[Entry: NamedEntry](entries: Sequence[Entry], kind: str, name: str, source: str) -> Entry:
     for entry in entries:
         if entry.name == name:
             return entry

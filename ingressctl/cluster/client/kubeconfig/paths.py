@@ -1,7 +1,5 @@
 """Locate kubeconfig files. Offline commands import this module, so keep its imports cheap."""
 
-from __future__ import annotations
-
 import os
 
 DEFAULT_KUBECONFIG = "~/.kube/config"

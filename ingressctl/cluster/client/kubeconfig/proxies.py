@@ -1,7 +1,5 @@
 """Select a proxy as Go's net/http does, and create HTTP sessions that use it."""
 
-from __future__ import annotations
-
 import ipaddress
 import os
 import re

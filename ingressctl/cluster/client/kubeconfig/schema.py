@@ -1,7 +1,5 @@
 """The kubeconfig v1 file format. Unknown fields are ignored, as in kubectl."""
 
-from __future__ import annotations
-
 from typing import Any, Literal
 
 from msgspec import Struct, field

@@ -3,8 +3,6 @@
 aiohttp-socks is not used because it ignores `server_hostname`, which `tls-server-name` needs.
 """
 
-from __future__ import annotations
-
 import asyncio
 import socket
 from typing import Any

@@ -1,7 +1,5 @@
 """Build TLS client contexts from PEM data."""
 
-from __future__ import annotations
-
 import contextlib
 import os
 import ssl
@@ -37,7 +35,7 @@ def create_context(
 def _load_authority(context: ssl.SSLContext, authority: bytes) -> None:
     try:
         context.load_verify_locations(cadata=authority.decode("ascii", errors="ignore"))
-    except (ssl.SSLError, ValueError):
+    except ssl.SSLError, ValueError:
         raise KubeconfigError("certificate-authority contains no valid PEM certificate") from None
 
 

@@ -5,8 +5,6 @@ calling them. A response does not name its pod, and a sidecar offers no way to c
 only proof of who answers is that the Service has no pod of another template.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 
 from ingressctl.api.formats.mappings import get_text, list_items

@@ -1,7 +1,5 @@
 """Decide when a request may go out: by the chosen rate, and by the header Retry-After."""
 
-from __future__ import annotations
-
 import asyncio
 import time
 from collections.abc import Awaitable, Callable
@@ -74,5 +72,5 @@ def _find_requested_wait(response: Response) -> float | None:
         if text.replace(".", "", 1).isdecimal():
             return float(text[:9])
         return parsedate_to_datetime(text).timestamp() - time.time()
-    except (ValueError, OverflowError):
+    except ValueError, OverflowError:
         return DEFAULT_WAIT_SECONDS if response.status == HTTPStatus.TOO_MANY_REQUESTS else None

@@ -3,8 +3,6 @@
 They can be as private as the requests, so they stay in the leader's memory and are never stored.
 """
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Awaitable, Callable
 

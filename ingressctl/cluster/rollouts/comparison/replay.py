@@ -1,13 +1,11 @@
 """Run one comparison: warm both sides up, send each request to both, and measure the noise."""
 
-from __future__ import annotations
-
 import asyncio
 from collections import deque
 from collections.abc import Awaitable, Callable, Iterable, Iterator, Sequence
 from http import HTTPStatus
 from itertools import chain, cycle, islice
-from typing import Protocol, TypeVar
+from typing import Protocol
 
 from ingressctl.api.comparison import differences, verdict
 from ingressctl.api.comparison.criteria import Criteria
@@ -44,8 +42,6 @@ recognize a wrong key or path, which do not depend on the body."""
 NOISE_SAMPLE = 20
 
 _UNANSWERED = (0, HTTPStatus.TOO_MANY_REQUESTS)
-
-_T = TypeVar("_T")
 
 
 class Bounds(Record):
@@ -220,7 +216,7 @@ class Replay:
         return (await self._compare(responses, None)).kind
 
 
-async def _gather(*calls: Awaitable[_T]) -> list[_T]:
+async def _gather[T](*calls: Awaitable[T]) -> list[T]:
     """Await all calls, and cancel the others as soon as one fails."""
     tasks = [asyncio.ensure_future(call) for call in calls]
     try:

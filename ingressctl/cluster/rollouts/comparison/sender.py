@@ -1,7 +1,5 @@
 """Send one request over HTTP, with limits on its time and on the size of its response."""
 
-from __future__ import annotations
-
 import asyncio
 import io
 import os

@@ -6,8 +6,6 @@ the GIL. Unlike a `ProcessPoolExecutor`, this child can be stopped in the middle
 exits when its parent is killed.
 """
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 import os
@@ -15,14 +13,12 @@ import pickle
 import sys
 from asyncio.subprocess import PIPE, Process
 from collections.abc import Callable
-from typing import Any, Self, TypeVar
+from typing import Any, Self
 
 INLINE_BYTES = 8 << 10
 """An input up to this size takes a few milliseconds at most, and is handled by the caller."""
 
 _LENGTH_BYTES = 8
-
-_T = TypeVar("_T")
 
 
 class WorkerError(Exception):
@@ -42,7 +38,7 @@ class Worker:
     async def __aexit__(self, *_: object) -> None:
         await self.close()
 
-    async def run(self, size: int, function: Callable[..., _T], *args: object) -> _T:
+    async def run[T](self, size: int, function: Callable[..., T], *args: object) -> T:
         """Call a module-level function whose input has `size` bytes. Raises WorkerError."""
         if size <= INLINE_BYTES:
             return function(*args)
@@ -58,7 +54,7 @@ class Worker:
                 raise WorkerError(cause) from failure
         if error:
             raise error
-        value: _T = result
+        value: T = result
         return value
 
     async def close(self) -> None:

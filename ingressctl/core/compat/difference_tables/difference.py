@@ -1,7 +1,5 @@
 """The type of a switch's description."""
 
-from __future__ import annotations
-
 from ingressctl.api.records import Record
 from ingressctl.api.switches import Switch
 

@@ -1,7 +1,5 @@
 """Differences from KServe in an InferenceService's routes and status."""
 
-from __future__ import annotations
-
 from ingressctl.api.switches import Switch
 from ingressctl.core.compat.difference_tables.difference import Difference
 

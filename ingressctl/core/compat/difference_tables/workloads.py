@@ -1,7 +1,5 @@
 """Differences from KServe in admission, runtime selection, workloads and pods."""
 
-from __future__ import annotations
-
 from ingressctl.api.switches import Switch
 from ingressctl.core.compat.difference_tables.difference import Difference
 

@@ -1,7 +1,5 @@
 """Wait until an activator pod can stop without losing a request."""
 
-from __future__ import annotations
-
 import asyncio
 import re
 from collections.abc import Awaitable, Callable

@@ -1,7 +1,5 @@
 """Call the admin API of the Envoy beside the activator."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from pathlib import Path
@@ -24,7 +22,7 @@ class EnvoyAdmin:
         try:
             async with self._session.request(method, f"http://envoy{path}") as response:
                 return await response.text("latin-1")
-        except (aiohttp.ClientError, TimeoutError):
+        except aiohttp.ClientError, TimeoutError:
             return None
 
     async def count_open_requests(self, cluster: str) -> Counter[str]:

@@ -1,7 +1,5 @@
 """Stream the activator's load to the autoscalers that are connected."""
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 import logging

@@ -1,7 +1,5 @@
 """Divide the memory of the activator's Envoy among the revisions that have requests."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Mapping
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """The activator's Prometheus metrics. A revision appears with its first request."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 
 from prometheus_client import (

@@ -3,8 +3,6 @@
 Each starting pod is probed at least 20 times a second, for which aiohttp needs twice the CPU time.
 """
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 from http import HTTPStatus

@@ -5,8 +5,6 @@ is passed on to a second filter, on a route with a larger buffer. The second fil
 the endpoint, and the first one still reports the response.
 """
 
-from __future__ import annotations
-
 import asyncio
 
 from ingressctl.dataplane.activator.ext_proc import Request, Target

@@ -1,7 +1,5 @@
 """Handle the requests that the activator's Envoy receives."""
 
-from __future__ import annotations
-
 import asyncio
 import random
 import time

@@ -1,7 +1,5 @@
 """Keep a revision's throttler supplied with the pods that pass their probes."""
 
-from __future__ import annotations
-
 import asyncio
 import time
 from collections.abc import Awaitable, Callable, Sequence

@@ -1,7 +1,5 @@
 """The revisions that have had requests, and the bookkeeping that both request paths share."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from ingressctl.api.records import Record

@@ -1,7 +1,5 @@
 """Run the in-cluster activator: its servers for Envoy, its HTTP endpoints and its drain."""
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 import logging

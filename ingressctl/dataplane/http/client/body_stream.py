@@ -1,7 +1,5 @@
 """A streamed response body with backpressure."""
 
-from __future__ import annotations
-
 import asyncio
 from typing import NoReturn, Protocol
 

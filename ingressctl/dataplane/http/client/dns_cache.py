@@ -3,8 +3,6 @@
 The cache avoids a query for every connection. If a lookup fails, the last result is used.
 """
 
-from __future__ import annotations
-
 import asyncio
 import socket
 from typing import NamedTuple

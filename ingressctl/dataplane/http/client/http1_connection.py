@@ -1,7 +1,5 @@
 """An HTTP/1.1 client connection with buffered or streamed responses."""
 
-from __future__ import annotations
-
 import asyncio
 import socket
 import struct
@@ -235,7 +233,7 @@ def _has_unacknowledged_data(transport: asyncio.BaseTransport) -> bool:
     sock = transport.get_extra_info("socket")
     try:
         info = sock.getsockopt(socket.IPPROTO_TCP, socket.TCP_INFO, 28)
-    except (AttributeError, OSError):
+    except AttributeError, OSError:
         return False
     state, (unacknowledged,) = info[0], struct.unpack_from("=I", info, 24)
     return bool(unacknowledged) or state == _TCP_CLOSE

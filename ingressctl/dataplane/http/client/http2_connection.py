@@ -1,7 +1,5 @@
 """A cleartext HTTP/2 client connection that multiplexes concurrent calls."""
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 import errno
@@ -105,7 +103,7 @@ class Http2Connection(asyncio.Protocol):
         stream_id = self._h2.get_next_available_stream_id()
         try:
             self._h2.send_headers(stream_id, fields, end_stream=not body)
-        except (ProtocolError, ValueError):
+        except ProtocolError, ValueError:
             text = "the request cannot be encoded as HTTP/2"
             raise UpstreamError("unusable", text, sent=False) from None
         exchange = self._exchanges[stream_id] = Http2Stream(self, stream_id, body, stream=stream)

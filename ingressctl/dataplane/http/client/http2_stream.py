@@ -1,7 +1,5 @@
 """A single request and response on an HTTP/2 connection."""
 
-from __future__ import annotations
-
 import asyncio
 from math import inf
 from typing import Protocol

@@ -1,14 +1,11 @@
 """The HTTP/1.1 connection pool, and connection setup with address failover."""
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 import os
 import socket
 import ssl
 from collections.abc import Awaitable, Callable
-from typing import TypeVar
 
 from ingressctl.api.records import Record
 from ingressctl.dataplane.http.client.dns_cache import Resolver
@@ -17,8 +14,6 @@ from ingressctl.dataplane.http.client.response_parser import ResponseHead
 from ingressctl.dataplane.http.deadlines import DeadlineTracker
 from ingressctl.dataplane.http.head_cache import HeadCache
 from ingressctl.dataplane.http.interfaces import UpstreamError
-
-T = TypeVar("T")
 
 IDLE_SECONDS = 4.0
 """Idle timeout, set below the 5 s keep-alive timeout of many model servers."""
@@ -82,7 +77,9 @@ class ConnectionPool:
 
         return await self.dial(attempt, deadline)
 
-    async def dial(self, attempt: Callable[[str, int], Awaitable[T]], deadline: float | None) -> T:
+    async def dial[T](
+        self, attempt: Callable[[str, int], Awaitable[T]], deadline: float | None
+    ) -> T:
         """Run `attempt` on each address until one succeeds. Raises UpstreamError."""
         now = self.loop.time()
         connect_deadline = now + CONNECT_TIMEOUT_SECONDS
@@ -108,7 +105,7 @@ class ConnectionPool:
             text = f"the step cannot be reached: {_describe_os_error(error)}"
             raise UpstreamError("unreachable", text, sent=False, errno=error.errno) from None
 
-    async def _try_addresses(self, attempt: Callable[[str, int], Awaitable[T]]) -> T:
+    async def _try_addresses[T](self, attempt: Callable[[str, int], Awaitable[T]]) -> T:
         addresses = await self._resolver.resolve(self._origin.host)
         self._rotation += 1
         start = self._rotation % len(addresses)

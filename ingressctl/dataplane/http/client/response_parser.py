@@ -1,7 +1,5 @@
 """An HTTP/1.1 response parser with size limits and no I/O."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import httptools

@@ -5,8 +5,6 @@ admin port means that a sidecar is present. A refused connection is cached only 
 sidecar may start later. Other results are not cached.
 """
 
-from __future__ import annotations
-
 import asyncio
 
 from ingressctl.dataplane.http.interfaces import Target

@@ -1,7 +1,5 @@
 """Conversion of URLs and redirect locations to call targets."""
 
-from __future__ import annotations
-
 from base64 import b64encode
 from urllib.parse import quote, unquote_to_bytes, urljoin
 

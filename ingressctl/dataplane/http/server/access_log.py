@@ -4,8 +4,6 @@ Lines are buffered and flushed several times a second, because a system call per
 more than formatting it.
 """
 
-from __future__ import annotations
-
 import asyncio
 import sys
 from datetime import UTC, datetime

@@ -8,8 +8,6 @@ New connections and those that last used a built-in route are always read, so th
 behind other traffic.
 """
 
-from __future__ import annotations
-
 from collections import deque
 from typing import Protocol
 

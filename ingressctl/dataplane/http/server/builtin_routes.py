@@ -1,7 +1,5 @@
 """Responses that bypass the handler: health probes, wrong methods and path redirects."""
 
-from __future__ import annotations
-
 import posixpath
 
 from ingressctl.dataplane.http import wire

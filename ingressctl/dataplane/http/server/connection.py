@@ -1,7 +1,5 @@
 """A server connection, which handles one request at a time and responds in order."""
 
-from __future__ import annotations
-
 import asyncio
 import logging
 from math import inf

@@ -4,8 +4,6 @@ Each connection runs one request at a time. Pipelined requests wait in order whi
 paused. Every phase has size and time limits.
 """
 
-from __future__ import annotations
-
 import asyncio
 import logging
 import socket

@@ -5,8 +5,6 @@ This module rejects the remaining ambiguities that allow request smuggling: tran
 than chunked, chunking in HTTP/1.0, and a missing or duplicate Host.
 """
 
-from __future__ import annotations
-
 from collections import deque
 from typing import Any, Literal, NamedTuple
 

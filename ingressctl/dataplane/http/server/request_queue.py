@@ -9,8 +9,6 @@ Large bodies cause most starvation, so they also share a byte budget. A long-run
 assumed to be waiting for a backend and stops counting against it.
 """
 
-from __future__ import annotations
-
 from collections import deque
 from typing import Protocol
 

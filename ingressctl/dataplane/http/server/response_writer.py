@@ -1,7 +1,5 @@
 """Serialization of buffered and streamed responses to a client connection."""
 
-from __future__ import annotations
-
 import asyncio
 
 from ingressctl.dataplane.http import wire

@@ -1,7 +1,5 @@
 """Server size limits, timeouts and KServe compatibility settings."""
 
-from __future__ import annotations
-
 import msgspec
 
 from ingressctl.api.records import Record

@@ -1,7 +1,5 @@
 """Build executable nodes and steps from a graph spec."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from ingressctl.api.formats import gjson

@@ -1,7 +1,5 @@
 """Per-process concurrency limits for steps."""
 
-from __future__ import annotations
-
 import asyncio
 from collections import deque
 from collections.abc import AsyncIterator

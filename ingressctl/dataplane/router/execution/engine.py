@@ -4,8 +4,6 @@
 front, so that none of this happens per request.
 """
 
-from __future__ import annotations
-
 import random
 from collections.abc import Callable
 

@@ -1,7 +1,5 @@
 """The Ensemble node, which runs its steps concurrently and merges their responses."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Iterable, Sequence
 

@@ -1,7 +1,5 @@
 """Access to decompressed bodies for conditions and mappings, within size limits."""
 
-from __future__ import annotations
-
 from ingressctl.api.formats import gjson
 from ingressctl.dataplane.http.interfaces import Request, Response
 from ingressctl.dataplane.router.execution.steps import Payload

@@ -3,8 +3,6 @@
 Compatibility switches are resolved into `NodeBehavior` when the graph is built.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_right
 from collections.abc import Callable, Sequence
 from itertools import accumulate

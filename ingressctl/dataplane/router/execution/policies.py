@@ -3,8 +3,6 @@
 A wrapper is only added to steps that configure it.
 """
 
-from __future__ import annotations
-
 import asyncio
 
 from ingressctl.dataplane.http import wire

@@ -1,7 +1,5 @@
 """Follow redirects from steps as Go's HTTP client does, for KServe compatibility."""
 
-from __future__ import annotations
-
 from copy import copy
 
 from ingressctl.dataplane.http.client import targets

@@ -4,8 +4,6 @@ Optional behavior such as retries is added by the wrappers in `policies`, which 
 cheap.
 """
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Callable
 from time import perf_counter

@@ -4,8 +4,6 @@ A body is only decoded when the graph inspects it. Merging and rewriting preserv
 of each value.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 
 import msgspec
@@ -74,7 +72,7 @@ def map_predictions_to_instances(body: bytes) -> bytes:
     """
     try:
         fields = _RAW.decode(body)
-    except (msgspec.DecodeError, RecursionError):
+    except msgspec.DecodeError, RecursionError:
         return body
     predictions = fields.get("predictions")
     if predictions is None or not _is_nonempty_array(bytes(predictions)):

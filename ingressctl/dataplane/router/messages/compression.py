@@ -4,8 +4,6 @@ A body must consist only of gzip members. Trailing data is rejected, because ano
 treat it as part of the body.
 """
 
-from __future__ import annotations
-
 import zlib
 from collections.abc import Iterator
 

@@ -4,8 +4,6 @@ Bodies use KServe's format: a constant `error` and a one-sentence `cause`. The c
 a backend's IP address.
 """
 
-from __future__ import annotations
-
 from typing import Literal
 
 import orjson

@@ -4,8 +4,6 @@ A response, buffered or streamed, is decompressed if the client does not accept 
 bodies are decompressed incrementally to bound memory use.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import AsyncIterator, Iterator
 

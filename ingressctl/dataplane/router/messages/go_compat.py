@@ -4,8 +4,6 @@ KServe decodes responses into maps with 64-bit floats and encodes them again. It
 content type from the body.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Iterator

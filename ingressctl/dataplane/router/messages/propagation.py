@@ -3,8 +3,6 @@
 Pattern matches are cached per header name, so a request normally only needs lookups.
 """
 
-from __future__ import annotations
-
 import logging
 import re
 from collections.abc import Callable, Iterable, Iterator

@@ -1,7 +1,5 @@
 """W3C Trace Context propagation. Each step call gets a new span ID."""
 
-from __future__ import annotations
-
 import random
 import re
 

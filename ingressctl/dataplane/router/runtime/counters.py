@@ -4,8 +4,6 @@ Recording is on the hot path, so it uses no locks or label lookups. The values o
 summed and formatted only when they are scraped.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left
 from collections.abc import Iterable
 

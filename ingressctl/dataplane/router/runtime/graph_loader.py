@@ -1,7 +1,5 @@
 """Loading and validation of the router's graph, and change detection for its file."""
 
-from __future__ import annotations
-
 import logging
 import os
 import re

@@ -4,8 +4,6 @@ Workers publish their metrics and their last valid graph. A restarted worker nee
 file has since become invalid.
 """
 
-from __future__ import annotations
-
 import mmap
 import struct
 import time

@@ -4,8 +4,6 @@ Each worker's socket is created before forking, so a restarted worker inherits t
 connections. The supervisor has no event loop: it only forwards signals and restarts workers.
 """
 
-from __future__ import annotations
-
 import contextlib
 import logging
 import os

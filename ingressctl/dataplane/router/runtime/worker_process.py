@@ -1,7 +1,5 @@
 """A router worker process: serving, graph reloading and graceful shutdown."""
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 import logging

@@ -3,8 +3,6 @@
 A key therefore keeps its pod whether the activator or its Envoy chooses one.
 """
 
-from __future__ import annotations
-
 import struct
 import zlib
 from collections.abc import Iterable, Iterator
@@ -61,8 +59,8 @@ def xxhash64(data: bytes, seed: int = 0) -> int:
     if stripes_end:
         lanes = [seed + _P1 + _P2, seed + _P2, seed, seed - _P1]
         for stripe in struct.iter_unpack("<4Q", data[:stripes_end]):
-            lanes = list(map(_mix, lanes, stripe))
-        state = sum(map(_rotate, lanes, (1, 7, 12, 18)))
+            lanes = list(map(_mix, lanes, stripe, strict=True))
+        state = sum(map(_rotate, lanes, (1, 7, 12, 18), strict=True))
         for lane in lanes:
             state = (state ^ _mix(0, lane)) * _P1 + _P4
     state += len(data)

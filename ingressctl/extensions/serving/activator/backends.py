@@ -1,7 +1,5 @@
 """Decide which of a revision's pods an activator may use, and which it must probe first."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from enum import Enum, auto
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """Knative's header protocol at the activator: probes, revision lookup and forwarded headers."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from http import HTTPStatus

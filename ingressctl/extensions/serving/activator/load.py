@@ -1,7 +1,5 @@
 """Measure an activator's load per revision, and turn it into the autoscaler's reports."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Mapping
 

@@ -1,7 +1,5 @@
 """Extract what the activator needs from Revisions, Services, endpoints and config-network."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from ingressctl.api.formats.network import urls

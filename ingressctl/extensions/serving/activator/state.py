@@ -1,7 +1,5 @@
 """The revision state of an in-cluster activator, and the interface of its cache."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import NamedTuple, Protocol
 

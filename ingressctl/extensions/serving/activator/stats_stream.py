@@ -4,8 +4,6 @@ The autoscaler sends ``GET /stats`` to each activator pod and reads one JSON rep
 it opens the connection, no other pod can send it stats, and activators need not know the leader.
 """
 
-from __future__ import annotations
-
 from typing import Literal
 
 import msgspec

@@ -8,8 +8,6 @@ of their ages. That gives the exact integral of the concurrency, and no counter 
 read at the same moment as another.
 """
 
-from __future__ import annotations
-
 from collections import Counter, defaultdict
 from dataclasses import dataclass, field
 

@@ -1,7 +1,5 @@
 """The route on which the activator's Envoy forwards a revision's requests by itself."""
 
-from __future__ import annotations
-
 from enum import StrEnum
 from functools import lru_cache
 from typing import NamedTuple

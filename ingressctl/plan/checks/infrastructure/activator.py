@@ -1,7 +1,5 @@
 """Check that an activator runs. Without one, revisions stay Ready but cannot start from zero."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from ingressctl.api.refs import Raw, Ref, ref_of

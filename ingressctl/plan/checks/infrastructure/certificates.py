@@ -4,8 +4,6 @@ A certificate's names come from its Secret, or from the cert-manager Certificate
 the Secret. If the snapshot has neither, the certificate is assumed to cover its listener's hosts.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping
 from contextlib import suppress
 from datetime import timedelta
@@ -247,7 +245,7 @@ def _list_knative_hosts(outcome: Outcome, reader: Reader) -> list[str]:
         if not services or knative_hosts.load_network_config(reader).tls:
             return []
         return [host for service in services for host in _iter_service_hosts(service, reader)]
-    except (ConfigError, naming.InvalidNameError):  # reported by other checks
+    except ConfigError, naming.InvalidNameError:  # reported by other checks
         return []
 
 

@@ -1,7 +1,5 @@
 """Check that the implementation behind each Gateway serves the features of its HTTPRoutes."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from ingressctl.api.gateway_features import Feature, Implementation

@@ -1,7 +1,5 @@
 """Check HTTPRoutes against the quotas of the cloud load balancer behind their Gateway."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator
 from functools import cache, partial

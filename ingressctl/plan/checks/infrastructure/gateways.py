@@ -5,8 +5,6 @@ in its namespace and no chart that may add it. Otherwise it may be installed sep
 Knative's gateways are. Controllers install their own classes, so files never prove one missing.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from ingressctl.api.refs import Ref, ref_of

@@ -1,7 +1,5 @@
 """Check that backends pass the health check of a gateway that ignores their readiness probes."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from ingressctl.api.formats.mappings import get_mapping, get_text, list_items

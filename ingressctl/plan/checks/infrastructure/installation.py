@@ -1,7 +1,5 @@
 """Check that a cluster has the CRDs, controller, permissions and webhooks that routing needs."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from ingressctl.api.formats.mappings import get_mapping, list_items

@@ -4,8 +4,6 @@ Each provider parses its objects into a route table, attaching them as the gatew
 found while parsing are reported too.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterator
 

@@ -1,7 +1,5 @@
 """Find the HTTPS listeners of gateways, and the TLS Secrets that a snapshot refers to."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

@@ -1,7 +1,5 @@
 """Check user-written Gateway API routes for backendRefs that the gateway cannot resolve."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from ingressctl.core.kinds import GRPC_ROUTE, HTTP_ROUTE

@@ -1,7 +1,5 @@
 """Check generated and user-written routes for backends whose Service or port is missing."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import NamedTuple
 

@@ -3,8 +3,6 @@
 `backend_refs` covers the backends of HTTPRoutes and GRPCRoutes.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from ingressctl.api.refs import Raw, Ref

@@ -1,7 +1,5 @@
 """Check for ExternalName Services behind gateways that refuse them or need a setting for them."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from ingressctl.api.refs import Ref, is_alias

@@ -3,8 +3,6 @@
 They are copied to every kind of route, where they look effective. None is translated.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

@@ -4,8 +4,6 @@ It ignores a Service port's name and appProtocol, and sends HTTP/1.1 unless an a
 Ingress names another protocol.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from ingressctl.api.kserve import inferenceservices

@@ -1,7 +1,5 @@
 """Report the exact and prefix matches that hold a pattern, which gateways compare literally."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

@@ -3,8 +3,6 @@
 A redirect for all hosts of a listener loses to any route that names the host.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from ingressctl.api.annotations import keys

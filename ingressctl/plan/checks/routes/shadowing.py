@@ -3,8 +3,6 @@
 Routes compete only within a virtual host of the route table, which also decides their order.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable, Iterator
 from itertools import islice

@@ -1,7 +1,5 @@
 """Report the user-written routes that their provider cannot read completely."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from ingressctl.core.results.outcome import Finding

@@ -1,7 +1,5 @@
 """Check user-written splits for a backend whose weight was left out."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import NamedTuple
 

@@ -5,8 +5,6 @@ A request passes if no DENY policy matches and any ALLOW policy of the workload 
 reported only if it is certain. The findings never suggest disabling a policy.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping
 from typing import Any

@@ -1,7 +1,5 @@
 """Check that each backend on a request's path has the port and the pods to answer it."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from ingressctl.api.refs import Raw, Ref, controller_ref, is_alias, ref_of

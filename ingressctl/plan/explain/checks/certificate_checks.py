@@ -1,7 +1,5 @@
 """Report why an HTTPS request would fail its handshake before it reaches the traced route."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from datetime import datetime
 

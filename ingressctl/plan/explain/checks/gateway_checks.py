@@ -4,8 +4,6 @@ A Gateway only configures the pods that its selector matches, and Istio merges t
 Gateways that select the same pods and port.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from itertools import product
 

@@ -1,7 +1,5 @@
 """Report what keeps a request from its pods in an Istio mesh, whatever credentials it has."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from ingressctl.api.knative import ports

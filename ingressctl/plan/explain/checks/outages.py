@@ -1,7 +1,5 @@
 """Find what keeps a request from its backend's pods although a route forwards it."""
 
-from __future__ import annotations
-
 from ingressctl.api import calls
 from ingressctl.api.formats.mappings import get_list, get_mapping, get_text
 from ingressctl.api.records import Record, replace

@@ -1,7 +1,5 @@
 """Report the policies, timeouts and retries that affect a traced request."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from ingressctl.api.records import replace

@@ -1,7 +1,5 @@
 """Match a request against an AuthorizationPolicy's rules. A result of None means unknown."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping
 from itertools import product

@@ -1,7 +1,5 @@
 """Name the Istio resources that act on a request in ways that are not modelled."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from ingressctl.api.refs import Raw, labels_of, ref_of

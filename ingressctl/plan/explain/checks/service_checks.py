@@ -4,8 +4,6 @@ Files show only some of a cluster's pods. A Service is reported only if a simila
 which pods it was meant to select.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 
 from ingressctl.api.formats.messages import spelling

@@ -1,7 +1,5 @@
 """Check that no hop on a request's path times out before the hop behind it."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from itertools import pairwise
 

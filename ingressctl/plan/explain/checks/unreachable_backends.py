@@ -1,7 +1,5 @@
 """Report the backends that a traced request cannot reach: refused, looping or missing ones."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from ingressctl.api.refs import Ref

@@ -1,7 +1,5 @@
 """Find the service or graph that a request is meant for."""
 
-from __future__ import annotations
-
 import re
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """Explain a host that no route has because of how the client, or the input, names the gateway."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from ingressctl.api import dns

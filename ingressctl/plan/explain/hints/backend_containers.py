@@ -1,7 +1,5 @@
 """Find the containers that answer behind a backend."""
 
-from __future__ import annotations
-
 from ingressctl.api.formats.mappings import get_mapping, list_items
 from ingressctl.api.kserve.inferenceservices import InferenceService
 from ingressctl.api.refs import Raw, Ref

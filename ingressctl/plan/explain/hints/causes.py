@@ -11,8 +11,6 @@ The *addressee* is the service or graph that the request is meant for: the one w
 reaches or, if no route matches, the one that the URL names.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from datetime import datetime
 from itertools import islice

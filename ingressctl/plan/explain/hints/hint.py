@@ -1,7 +1,5 @@
 """The type of a hint."""
 
-from __future__ import annotations
-
 from ingressctl.api.records import Record
 
 

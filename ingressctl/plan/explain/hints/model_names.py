@@ -1,7 +1,5 @@
 """Explain the 404 of a model server whose model has another name than the one in the path."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 from urllib.parse import unquote

@@ -1,7 +1,5 @@
 """Explain why a service or graph has no public URL, and name its URL inside the cluster."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from urllib.parse import urlsplit
 

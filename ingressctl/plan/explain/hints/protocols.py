@@ -1,7 +1,5 @@
 """Explain a request that reaches a model server in a protocol or at a path that it lacks."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

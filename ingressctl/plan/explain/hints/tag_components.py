@@ -1,7 +1,5 @@
 """Explain a request that reaches one component, while its tag or the canary belongs to another."""
 
-from __future__ import annotations
-
 from collections.abc import Container, Iterator, Sequence
 from contextlib import suppress
 

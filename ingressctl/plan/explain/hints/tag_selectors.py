@@ -1,7 +1,5 @@
 """Find the tag that a request asks for, by host or by header."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import NamedTuple
 from urllib.parse import urlsplit

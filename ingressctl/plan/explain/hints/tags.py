@@ -1,7 +1,5 @@
 """Explain why a tag does not select the variant that it names."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from ingressctl.api.formats.mappings import get_mapping, list_items

@@ -1,7 +1,5 @@
 """Explain why a canary gets neither its share of the traffic nor the requests with its tag."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator
 
 from ingressctl.api.formats.mappings import get_mapping

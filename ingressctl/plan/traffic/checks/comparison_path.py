@@ -5,8 +5,6 @@ they have spare burst capacity. The current version stands for its canary, so th
 before it has one.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """Report SecurityPolicies that attach to nothing, which leaves their routes open."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from ingressctl.api.formats.mappings import get_list, get_mapping, get_text

@@ -1,7 +1,5 @@
 """Check that each canary which a request can select gets a pod."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from datetime import UTC, datetime
 

@@ -1,7 +1,5 @@
 """Check for the Envoy Gateway setups in which routes are accepted but do not work as intended."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from ingressctl.api.knative.ingresses import INGRESS_LABEL

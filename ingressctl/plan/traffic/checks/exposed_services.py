@@ -1,7 +1,5 @@
 """Report the ways from outside the cluster to services that are private, or need credentials."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator
 
 from ingressctl.api.formats.mappings import get_mapping, get_text

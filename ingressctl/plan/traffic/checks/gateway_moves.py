@@ -4,8 +4,6 @@ The traffic report covers backends and the policies that ingressctl evaluates. T
 settings of the ingress controller, and a notice of what cannot be seen.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable, Iterator
 from typing import NamedTuple

@@ -3,8 +3,6 @@
 The reconciler resolves `serviceName` and `graphName`, but takes a `serviceUrl` as it is written.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from urllib.parse import urlsplit
 

@@ -1,7 +1,5 @@
 """Report the traffic changes that do harm: lost URLs, wrong models and lost protection."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator, Mapping
 

@@ -1,7 +1,5 @@
 """Check that an Istio mesh lets requests reach the models, and the API server the webhooks."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from ingressctl.api.knative import names

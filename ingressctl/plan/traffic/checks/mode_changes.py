@@ -1,7 +1,5 @@
 """Report a change of KServe's default mode that also moves running services."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from ingressctl.api.formats.mappings import get_text

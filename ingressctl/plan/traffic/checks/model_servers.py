@@ -1,7 +1,5 @@
 """Decide which inference requests the server of an InferenceService may accept."""
 
-from __future__ import annotations
-
 import re
 
 from ingressctl.api.formats.mappings import get_mapping, get_text

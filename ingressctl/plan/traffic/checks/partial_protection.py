@@ -1,7 +1,5 @@
 """Check that a gateway's own access policy covers every public host and path of a service."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 
 from ingressctl.api.formats.messages.spelling import format_list

@@ -1,7 +1,5 @@
 """Check the Services at whose pods Knative probes its Gateway API routes."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from ingressctl.api.kserve.config.configmaps import ConfigError

@@ -1,7 +1,5 @@
 """Report the objects that select a model by a label whose value KServe replaces on its pods."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 
 from ingressctl.api.formats.mappings import get_list, get_mapping, get_text, list_items

@@ -1,7 +1,5 @@
 """Describe why a traced request ends in an error, unless the input leaves that open."""
 
-from __future__ import annotations
-
 from http import HTTPStatus
 from typing import NamedTuple
 from urllib.parse import urlsplit

@@ -1,7 +1,5 @@
 """Recognize the lost and opened URLs that do no harm, because they are what an edit is for."""
 
-from __future__ import annotations
-
 from ingressctl.api import calls
 from ingressctl.api.annotations.tag_header import read_tag_header
 from ingressctl.api.formats.mappings import get_mapping, get_text, list_items, omit_keys

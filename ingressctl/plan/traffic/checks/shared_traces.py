@@ -1,7 +1,5 @@
 """Trace the URLs of the services that a change cannot affect once, for both of its sides."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Container, Iterable, Iterator, Sequence
 
 from ingressctl.api.refs import Ref

@@ -1,7 +1,5 @@
 """Report the rollouts that a change starts, because the predicted state shows only their start."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from ingressctl.api.kserve import rollouts

@@ -4,8 +4,6 @@ The router makes a new request for each step, with only those of the client's he
 configured to forward. A client with a valid token can therefore be denied at every step.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from contextlib import suppress
 from urllib.parse import urlsplit

@@ -1,7 +1,5 @@
 """Report the updates during which a model has no pod."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 
 from ingressctl.api.kserve import route_labels

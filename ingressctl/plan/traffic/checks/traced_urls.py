@@ -1,7 +1,5 @@
 """List the requests that `check` traces: to each published URL, and to each user-written rule."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from contextlib import suppress
 from typing import Literal

@@ -1,7 +1,5 @@
 """Report the changes whose effect on traffic cannot be predicted."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping
 

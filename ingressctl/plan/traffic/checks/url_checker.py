@@ -3,8 +3,6 @@
 A URL is either published in the status of an object, or a sample request for a user-written rule.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from functools import partial
 from itertools import chain, islice, product

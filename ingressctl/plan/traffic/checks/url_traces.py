@@ -3,8 +3,6 @@
 The requests carry whatever credentials a policy asks for, so that authentication is no failure.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
 from datetime import UTC, datetime
 from functools import cache, partial

@@ -1,7 +1,5 @@
 """Check that user-written routes can carry the requests of the models that they lead to."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterator, Sequence
 from typing import TYPE_CHECKING, NamedTuple

@@ -1,7 +1,5 @@
 """The adapter that replaces net-contour."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 
 from ingressctl.api.knative import ingresses, names

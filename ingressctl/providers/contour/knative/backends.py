@@ -1,7 +1,5 @@
 """Build the services of an HTTPProxy route for the splits of a KIngress."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 
 from ingressctl.api.formats.mappings import omit_empty

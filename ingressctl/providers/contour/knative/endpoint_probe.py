@@ -5,8 +5,6 @@ its first requests. The child has a host for each old and new backend. The paren
 change once the child is Ready, and the child is deleted once the parent is.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, field
 

@@ -1,7 +1,5 @@
 """The labels and annotations that net-contour defines."""
 
-from __future__ import annotations
-
 from ingressctl.api.knative.ingresses import KIngress
 
 _PREFIX = "contour.networking.knative.dev"

@@ -1,7 +1,5 @@
 """Build the HTTPProxies of a KIngress, one for each host and class."""
 
-from __future__ import annotations
-
 import hashlib
 from collections.abc import Iterable, Iterator
 from typing import Any, NamedTuple

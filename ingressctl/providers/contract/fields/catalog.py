@@ -4,8 +4,6 @@ A test requires an entry for every field that a `Route` can contain. "Mirror" st
 `WeightedBackend` in `Rule.mirrors`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from itertools import permutations
 from typing import Any, get_args

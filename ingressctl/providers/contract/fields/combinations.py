@@ -1,7 +1,5 @@
 """The features that are added to whole specimens, to find one that displaces another."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from typing import Any
 

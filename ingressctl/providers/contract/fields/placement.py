@@ -6,8 +6,6 @@ names no subject, such as a policy that a route refers to, is in place anywhere,
 metadata.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from functools import cache

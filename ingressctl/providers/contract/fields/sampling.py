@@ -1,7 +1,5 @@
 """Derive requests from routes: one that meets each match, and those that miss it by one detail."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

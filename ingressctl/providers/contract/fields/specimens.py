@@ -4,8 +4,6 @@ Lists have a first, a middle and a last item, which are not in alphabetical orde
 the same value, so that one in the wrong place is noticed.
 """
 
-from __future__ import annotations
-
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Owner, Ref
 from ingressctl.core import model
@@ -46,7 +44,9 @@ def _build_backend(name: str, weight: int | None = None) -> model.WeightedBacken
 
 
 def _build_backends(name: str) -> tuple[model.WeightedBackend, ...]:
-    stable, *others = map(_build_backend, (name + item for item in _ITEMS), (31, 52, 17))
+    stable, *others = map(
+        _build_backend, (name + item for item in _ITEMS), (31, 52, 17), strict=True
+    )
     return (stable, *(replace(other, role="canary") for other in others))
 
 
@@ -176,7 +176,9 @@ SIMILAR_RULES = _serve_each(
     Match(_PATH, (replace(_CONDITIONS[0], name="X-Other"),)),
     Match(_PATH),
 )
-SHARED_HOST = tuple(map(_share_host, ("models", "team", "models"), ("iris", "iris", "iris2")))
+SHARED_HOST = tuple(
+    map(_share_host, ("models", "team", "models"), ("iris", "iris", "iris2"), strict=True)
+)
 MODEL_HOST = (_forward_model_host(),)
 LONG_NAMES = tuple(
     _build_route(item.rjust(63, "x"), replace(build_group(f"long{item}", items="a"), suffix=""))

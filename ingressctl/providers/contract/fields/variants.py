@@ -1,7 +1,5 @@
 """Find each position of a field in routes, and copy the routes with another value there."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from functools import reduce
 from itertools import permutations

@@ -13,8 +13,6 @@ A verifier is an internal route table of the same Envoy. It holds the only copy 
 a request's headers against them, and responds with the client's name. See `verifiers`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 
 from envoy.extensions.common.matching.v3 import extension_matcher_pb2

@@ -1,7 +1,5 @@
 """Add the access filters to listeners, and each policy to the routes that it covers."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from http import HTTPStatus
 

@@ -1,7 +1,5 @@
 """Fetch JWT signing keys from a key server."""
 
-from __future__ import annotations
-
 from envoy.config.core.v3 import base_pb2, http_uri_pb2
 from envoy.extensions.filters.http.jwt_authn.v3 import config_pb2 as jwt_pb2
 from envoy.extensions.transport_sockets.tls.v3 import tls_pb2

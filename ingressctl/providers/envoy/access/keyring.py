@@ -1,9 +1,6 @@
 """Read the keys that access policies name, and track which hosts use each Secret."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Mapping
-from typing import TypeVar
 
 from ingressctl.api.access import credentials
 from ingressctl.api.refs import Raw, Ref
@@ -11,8 +8,6 @@ from ingressctl.core.access import policy
 from ingressctl.core.model import Access
 from ingressctl.core.snapshot import Snapshot
 from ingressctl.providers.envoy.host_bindings import HostKey
-
-T = TypeVar("T")
 
 
 class Keyring:
@@ -61,7 +56,7 @@ class Keyring:
         """Return the hosts that use a Secret, or any Secret."""
         return tuple(self._by_host if secret is None else self._by_secret.get(secret, ()))
 
-    def _read(self, secret: Ref, parse: Callable[[Raw], T]) -> T | None:
+    def _read[T](self, secret: Ref, parse: Callable[[Raw], T]) -> T | None:
         try:
             return parse(self.snapshot.get(secret) or {})
         except credentials.CredentialsError:

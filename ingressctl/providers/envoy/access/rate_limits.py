@@ -8,8 +8,6 @@ Shared limits have filters of their own, which multiply the price by the number 
 local cluster.
 """
 
-from __future__ import annotations
-
 import math
 from typing import Any
 

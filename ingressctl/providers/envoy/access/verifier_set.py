@@ -1,7 +1,5 @@
 """Keep the verifiers that hosts call up to date."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable, Iterator
 

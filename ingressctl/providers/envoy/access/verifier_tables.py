@@ -1,7 +1,5 @@
 """Build the route table of each verifier. It answers 200 for the credentials that it accepts."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from http import HTTPStatus
 

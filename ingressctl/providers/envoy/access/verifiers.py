@@ -6,8 +6,6 @@ request over a listener that exists only inside Envoy. Its name does not depend 
 any route, so cached signing keys outlive changes to the hosts.
 """
 
-from __future__ import annotations
-
 import hashlib
 import re
 from collections.abc import Iterator

@@ -5,8 +5,6 @@ connects to it. Under ``up --run`` each revision has its own listener, which rou
 use like any other backend, so nothing in a request influences the revision or the endpoint.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 
 from envoy.config.cluster.v3 import cluster_pb2

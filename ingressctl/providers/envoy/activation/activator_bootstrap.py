@@ -7,8 +7,6 @@ asks the activator. The configuration is JSON because the protobuf package lacks
 cluster.
 """
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Any
 

@@ -5,8 +5,6 @@ Envoy then forwards its requests without the activator's Python process. Envoy i
 find the revision's routes, count the load for the autoscaler, and explain a timeout or an overload.
 """
 
-from __future__ import annotations
-
 from envoy.config.core.v3.config_source_pb2 import ConfigSource
 from envoy.config.route.v3.route_components_pb2 import Route
 from envoy.extensions.access_loggers.stats.v3 import stats_pb2

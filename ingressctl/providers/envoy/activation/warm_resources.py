@@ -4,8 +4,6 @@ Each revision is a routing scope, selected by the Knative-Serving headers, so a 
 same however many revisions there are. A request that matches no route goes to the activator.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """Serve KIngresses of Kourier's ingress class from the built-in gateway."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from ingressctl.api.formats.network import certificates

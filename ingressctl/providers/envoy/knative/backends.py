@@ -1,7 +1,5 @@
 """Resolve the backends of a KIngress to targets, ports and protocols."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from ingressctl.api.knative import ingresses

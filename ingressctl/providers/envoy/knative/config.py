@@ -1,10 +1,8 @@
 """Parse config-kourier into options of the built-in gateway."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterator, Mapping
-from typing import Any, TypeVar
+from typing import Any
 
 from ingressctl.api.formats.go import durations
 from ingressctl.api.kserve.config.configmaps import EXAMPLE_KEY, ConfigError
@@ -18,7 +16,6 @@ from ingressctl.providers.envoy.options import Authorization, GatewayOptions
 NAME = "config-kourier"
 AUTHZ_HOST = "extauthz-host"
 
-T = TypeVar("T", GatewayOptions, Authorization)
 Data = Mapping[str, str]
 Fields = Mapping[str, tuple[str, Callable[[str], Any]]]
 """For each key, the field that it sets and the parser of its value."""
@@ -150,7 +147,7 @@ def _get_remedy(key: str, value: str) -> str:
     return "check the spelling, or remove the key"
 
 
-def _set_fields(target: T, fields: Fields, data: Data) -> T:
+def _set_fields[T: (GatewayOptions, Authorization)](target: T, fields: Fields, data: Data) -> T:
     changes = {}
     for key, (name, parse) in fields.items():
         try:

@@ -1,7 +1,5 @@
 """The public and the cluster-local side of the built-in gateway, as Knative sees them."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from ingressctl.api.refs import Ref

@@ -4,8 +4,6 @@ As in Kourier, the rules that name a host are merged, longer paths come first, a
 serves public hosts too.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from ingressctl.api.knative import ingresses

@@ -1,7 +1,5 @@
 """The certificate authorities for Knative's system-internal-tls, from gateway to revisions."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import suppress
 

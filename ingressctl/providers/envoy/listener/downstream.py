@@ -1,7 +1,5 @@
 """Request limits, access logs and response metrics for listeners that accept client connections."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from datetime import timedelta
 

@@ -1,7 +1,5 @@
 """Keep the listeners that accept client connections, and their certificates, up to date."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from envoy.config.listener.v3 import listener_pb2

@@ -10,8 +10,6 @@ Paths are normalized before routing and forwarding. ``%2F`` is preserved because
 contain it. All clients are treated as external, so ``x-envoy-*`` control headers are dropped.
 """
 
-from __future__ import annotations
-
 import ipaddress
 from collections.abc import Iterable
 

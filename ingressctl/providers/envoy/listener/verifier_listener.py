@@ -1,7 +1,5 @@
 """Build the listener on which hosts reach their verifiers. It has no socket."""
 
-from __future__ import annotations
-
 from importlib import resources
 
 from envoy.config.listener.v3 import listener_pb2

@@ -1,7 +1,5 @@
 """Read the model host into a route table, in which each model has the rules of its service."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from http import HTTPStatus
 

@@ -4,8 +4,6 @@ A request for a model leaves this table when the dispatch script replaces its Ho
 therefore changes only with the list of models, and not with any member's weights or backends.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from http import HTTPStatus
 from typing import NamedTuple

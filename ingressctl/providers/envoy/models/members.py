@@ -1,7 +1,5 @@
 """Configure the routes of a service that the model host hands requests to."""
 
-from __future__ import annotations
-
 from envoy.config.core.v3 import base_pb2
 from envoy.config.route.v3 import route_components_pb2 as components
 

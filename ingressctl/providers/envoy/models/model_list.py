@@ -4,8 +4,6 @@ The list has the models whose own service accepts the caller's key or token. It 
 a request for one is authenticated again on that service's host.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping
 from datetime import UTC, datetime
 

@@ -5,8 +5,6 @@ once its backend is chosen. None is ever disabled: Envoy fixes the filter chain 
 match, and the routes that need them are often found later.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from importlib import resources
 from typing import Any, NamedTuple

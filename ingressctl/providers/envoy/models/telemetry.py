@@ -1,7 +1,5 @@
 """Report what the model host's scripts record, in the access log and as Envoy statistics."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

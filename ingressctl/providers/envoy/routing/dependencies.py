@@ -1,7 +1,5 @@
 """Find the route tables that another one sends requests to, so that Envoy can load them first."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 
 from envoy.config.route.v3 import route_pb2

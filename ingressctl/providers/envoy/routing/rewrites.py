@@ -4,8 +4,6 @@ The result must agree with `core.table`. Neither Envoy option is aware of path e
 so the choice depends on trailing slashes.
 """
 
-from __future__ import annotations
-
 import re
 
 from envoy.config.route.v3 import route_components_pb2 as components

@@ -11,8 +11,6 @@ An ordinary host is built in four stages, each of which takes the routes of the 
 4. `_add_protected_routes` adds authentication, rate limits and external authorization.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator
 from typing import NamedTuple

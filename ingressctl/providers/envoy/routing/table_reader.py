@@ -4,8 +4,6 @@ Resources from other control planes can be read too. A cluster that is not named
 becomes an external target.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping
 from typing import get_args
 

@@ -7,8 +7,6 @@ Listeners get the filter's settings as a resource of its own. A replaced listene
 open connections, and would otherwise call a service whose cluster is gone.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from datetime import timedelta
 

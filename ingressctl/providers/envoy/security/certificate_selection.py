@@ -8,8 +8,6 @@ A gateway certificate that is replaced by one for other names stays in use for t
 would be left without a certificate, such as those that the mass-change guard holds.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from itertools import product

@@ -1,7 +1,5 @@
 """Translate HTTPS redirects and CORS policies, which apply only on the public listener."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from envoy.config.route.v3 import route_components_pb2 as components

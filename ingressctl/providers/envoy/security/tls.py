@@ -5,8 +5,6 @@ that change, so adding a name disturbs no connection. Replacing a certificate, e
 another Secret, changes no chain at all.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from datetime import timedelta
 

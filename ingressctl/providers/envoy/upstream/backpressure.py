@@ -6,8 +6,6 @@ because its body is kept for a retry, so uploads have a lower limit. Envoy keeps
 per routing priority: each route has a copy that matches uploads and uses the second priority.
 """
 
-from __future__ import annotations
-
 import sys
 from http import HTTPStatus
 

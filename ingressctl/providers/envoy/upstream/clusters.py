@@ -4,8 +4,6 @@ Envoy's default limit of 60 KiB of headers is raised, because it would reject re
 servers. `backpressure` sets the limits on concurrent requests.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from datetime import timedelta
 

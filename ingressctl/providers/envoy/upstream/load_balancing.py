@@ -4,8 +4,6 @@ The three depend on each other. An endpoint that fails immediately has no active
 least-request prefers it. Retries must avoid it until outlier detection ejects it.
 """
 
-from __future__ import annotations
-
 from functools import cache
 
 from envoy.config.cluster.v3 import cluster_pb2, outlier_detection_pb2

@@ -3,8 +3,6 @@
 The provider does no I/O, so this data comes from a snapshot or from the flags of `up`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Mapping
 from typing import Any, NamedTuple, Protocol
 

@@ -4,8 +4,6 @@ The sidecar finds a Service by its port and by the Host header, and passes a req
 address on in plain text. So it also chooses the pod, and Envoy cannot keep a client on one.
 """
 
-from __future__ import annotations
-
 from ingressctl.api.records import replace
 from ingressctl.core.model import ROUTED, RewriteHost, Rule, Service, WeightedBackend
 

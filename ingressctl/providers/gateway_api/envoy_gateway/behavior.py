@@ -1,7 +1,5 @@
 """Add Envoy Gateway's defaults and policies to the rules and listeners of a route table."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from ingressctl.api.formats.mappings import get_mapping

@@ -5,8 +5,6 @@ of them has a filter, and names the clusters by position. With `mergeBackends` i
 backend without a filter is instead served by a cluster that is named after its Service.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 

@@ -5,8 +5,6 @@ listener, the ListenerSet, the Gateway. The oldest wins a tie. With `mergeType`,
 applies as well.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 

@@ -18,8 +18,6 @@ An aborted canary must not wait for the second write, so the first one already t
 The current step is read from the stored HTTPRoute, so an update survives a restart.
 """
 
-from __future__ import annotations
-
 import itertools
 from collections.abc import Hashable, Sequence
 

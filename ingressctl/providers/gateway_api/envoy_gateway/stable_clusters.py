@@ -5,8 +5,6 @@ creates one for each backend. Envoy applies a route before a new cluster has its
 responds with 500 until then. With one cluster per rule, a split changes only the endpoints.
 """
 
-from __future__ import annotations
-
 from ingressctl.api.gateway_features import ENVOY_GATEWAY
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Ref

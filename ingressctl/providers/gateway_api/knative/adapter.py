@@ -1,7 +1,5 @@
 """The adapter that replaces net-gateway-api."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from ingressctl.api.knative import ingresses

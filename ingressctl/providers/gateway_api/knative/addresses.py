@@ -1,7 +1,5 @@
 """Find the address of a Gateway, and the probes that reach its pods."""
 
-from __future__ import annotations
-
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw
 from ingressctl.core import naming

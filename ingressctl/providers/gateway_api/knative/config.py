@@ -1,7 +1,5 @@
 """Knative's config-gateway ConfigMap, which names the public and the cluster-local Gateway."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 import msgspec

@@ -1,7 +1,5 @@
 """The ReferenceGrants that let the public Gateway read the TLS Secrets of a KIngress."""
 
-from __future__ import annotations
-
 from ingressctl.api.knative import names
 from ingressctl.api.knative.ingresses import INGRESS_LABEL, KIngress
 from ingressctl.api.refs import Raw, Ref

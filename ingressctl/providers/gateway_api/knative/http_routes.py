@@ -1,7 +1,5 @@
 """Name and build the HTTPRoutes of a KIngress, one for each rule."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
 

@@ -1,7 +1,5 @@
 """Add and remove the HTTPS listeners of a KIngress on the public Gateway, which it shares."""
 
-from __future__ import annotations
-
 import hashlib
 from collections.abc import Sequence
 

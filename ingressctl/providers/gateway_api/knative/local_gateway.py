@@ -6,8 +6,6 @@ lets any HTTPRoute of that namespace publish cluster-local hosts, so it is writt
 administrator sets `reference-grants` in config-gateway.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from ingressctl.api.knative import ingresses

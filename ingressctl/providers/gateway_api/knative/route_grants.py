@@ -1,7 +1,5 @@
 """The ReferenceGrants that the HTTPRoutes of a namespace share."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 
 from ingressctl.api.formats.mappings import list_items

@@ -1,7 +1,5 @@
 """Translate one rule of a KIngress into its HTTPRoutes and their probes."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from functools import partial
 from typing import NamedTuple

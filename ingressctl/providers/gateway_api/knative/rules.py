@@ -1,7 +1,5 @@
 """Build the HTTPRoute rules for the paths of a KIngress."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from typing import Any
 

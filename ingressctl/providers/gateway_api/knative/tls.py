@@ -1,7 +1,5 @@
 """Combine the listeners and ReferenceGrants that serve a KIngress over HTTPS."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from ingressctl.api.knative.ingresses import CLUSTER_LOCAL, EXTERNAL, KIngress

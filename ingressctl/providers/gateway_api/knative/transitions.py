@@ -13,8 +13,6 @@ On Envoy Gateway, a probe rule loads no backend for the other rules. The first s
 the new backends answer, and `rule_positions` then takes the place of the second.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Sequence
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """The adapter that replaces net-istio."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 
 from ingressctl.api.knative import ingresses

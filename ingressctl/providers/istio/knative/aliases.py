@@ -4,8 +4,6 @@ A generated Gateway only adds servers to a configured gateway's pods. Route tabl
 under that gateway's name, which also tells whether it is public.
 """
 
-from __future__ import annotations
-
 from ingressctl.api.knative.ingresses import CLUSTER_LOCAL
 from ingressctl.api.kserve.config.configmaps import ConfigError
 from ingressctl.api.refs import Raw, controller_ref

@@ -1,7 +1,5 @@
 """Find what a KIngress leaves behind outside its own objects."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Iterator
 
 from ingressctl.api.knative.ingresses import KIngress

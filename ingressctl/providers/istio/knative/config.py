@@ -1,7 +1,5 @@
 """Load config-istio for the adapter, which refuses to work with an invalid one."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from ingressctl.api.knative import istio_config

@@ -1,7 +1,5 @@
 """Load the TLS Secrets of a KIngress, and decide under which name each gateway finds them."""
 
-from __future__ import annotations
-
 from ingressctl.api.formats.network import certificates
 from ingressctl.api.knative.ingresses import KIngress
 from ingressctl.api.records import Record

@@ -4,8 +4,6 @@ When manifests are previewed without a cluster, these objects are usually not in
 then assumed to exist, with the selector of Istio's default gateway.
 """
 
-from __future__ import annotations
-
 from ingressctl.api.knative.ingresses import KIngress
 from ingressctl.api.refs import Raw, Ref
 from ingressctl.core.snapshot import Reader

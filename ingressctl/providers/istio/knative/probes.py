@@ -3,8 +3,6 @@
 Istio applies a VirtualService as a whole, so one host for each server is enough.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 
 from ingressctl.api.knative.ingresses import EXTERNAL, KIngress, Visibility

@@ -1,7 +1,5 @@
 """Copy TLS Secrets to the namespaces of the gateways, the only place where Istio reads them."""
 
-from __future__ import annotations
-
 import zlib
 from collections.abc import Iterable, Iterator
 from typing import Any

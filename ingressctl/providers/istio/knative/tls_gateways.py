@@ -4,8 +4,6 @@ A KIngress gets one Gateway for each gateway Service. A wildcard certificate get
 KIngresses share, because Istio cannot serve one certificate from several servers over HTTP/2.
 """
 
-from __future__ import annotations
-
 import zlib
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, field

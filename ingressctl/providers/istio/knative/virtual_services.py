@@ -1,7 +1,5 @@
 """Build the two VirtualServices of a KIngress: one for its gateways and one for the mesh."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from typing import Any
 

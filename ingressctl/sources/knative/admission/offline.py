@@ -3,8 +3,6 @@
 A ConfigMap that is not in the snapshot may have any content, so it imposes no restrictions.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from ingressctl.api.admission import Admitted

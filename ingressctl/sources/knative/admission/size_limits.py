@@ -1,7 +1,5 @@
 """Fail a Knative Serving object that exceeds the size limits, and keep its children."""
 
-from __future__ import annotations
-
 from datetime import datetime
 
 from ingressctl.api import limits

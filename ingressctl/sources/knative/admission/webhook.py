@@ -3,8 +3,6 @@
 Unlike in the offline prediction (`offline`), a missing ConfigMap means Knative's defaults.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Mapping
 from contextlib import suppress
 from functools import partial

@@ -1,7 +1,5 @@
 """Set, promote or abort the canaries in a Knative Service's `spec.traffic`."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Mapping
 
 from ingressctl.api.refs import Raw, controller_ref

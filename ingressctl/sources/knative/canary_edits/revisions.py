@@ -1,7 +1,5 @@
 """Read the revisions of a Knative Service from a snapshot."""
 
-from __future__ import annotations
-
 from ingressctl.api.knative import keys
 from ingressctl.api.knative.admission.normalization import normalize
 from ingressctl.api.refs import Raw, labels_of, ref_of

@@ -1,7 +1,5 @@
 """Name the targets of `spec.traffic`, and tell the stable one from the canaries."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 

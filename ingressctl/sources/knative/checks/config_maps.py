@@ -1,7 +1,5 @@
 """Validate Knative's ConfigMaps, for `check` and for the webhook."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Mapping
 
 from ingressctl.api.knative import (

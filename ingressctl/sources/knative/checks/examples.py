@@ -1,7 +1,5 @@
 """Find the settings that were edited inside `_example` of Knative's ConfigMaps."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Mapping
 
 from ingressctl.api.knative import config_mistakes, network_config, serving_config

@@ -1,7 +1,5 @@
 """Check that requests forwarded to Knative's local gateway find a route there."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 
 from ingressctl.api.kserve.config import configmaps
@@ -54,7 +52,7 @@ def _check_tag_hosts(context: CheckContext) -> Iterator[Finding]:
             public = {
                 tag: hosts.resolve(obj, tag, context.reader).public for tag in tags and ["", *tags]
             }
-        except (naming.InvalidNameError, configmaps.ConfigError):  # the prediction reports it
+        except naming.InvalidNameError, configmaps.ConfigError:  # the prediction reports it
             continue
         holders: dict[str, str] = {}
         for tag, host in public.items():

@@ -1,7 +1,5 @@
 """Check that the Knative operator installs the network layer that the ingress class selects."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from ingressctl.api.formats.mappings import get_mapping

@@ -1,7 +1,5 @@
 """Check Knative Routes against the Services, Configurations and Revisions in the input."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from functools import partial
 

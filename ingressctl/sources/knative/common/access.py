@@ -4,8 +4,6 @@ Annotations reach a KIngress late or never: not while its Route fails, not from 
 and not through a DomainMapping. So the objects that declare a policy are looked up instead.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from ingressctl.api.knative import ingresses, keys

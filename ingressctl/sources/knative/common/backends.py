@@ -5,8 +5,6 @@ routes by header. The search follows all three, in any namespace, until it arriv
 cannot see through hand-written Endpoints, IP addresses or names outside the cluster's DNS.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 
 from ingressctl.api import limits

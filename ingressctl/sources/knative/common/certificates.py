@@ -1,7 +1,5 @@
 """Request Knative Certificates for the hosts of a Route or DomainMapping, and report on them."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 
 from ingressctl.api.formats.go import go_values

@@ -1,7 +1,5 @@
 """The parts of a KIngress that Routes and DomainMappings build and report on in the same way."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from urllib.parse import urlsplit
 

@@ -1,7 +1,5 @@
 """Conditions whose Ready condition follows Knative Serving's rules exactly."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from typing import Any
 

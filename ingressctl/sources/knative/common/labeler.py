@@ -5,8 +5,6 @@ of Routes that no longer refer to it. No namespace is listed, and a Route needs 
 Revision's routingState label follows the annotation: `active` with any Route, else `reserve`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator
 
 from ingressctl.api.formats.timestamps import format_timestamp

@@ -8,8 +8,6 @@ the Kubernetes Service that Knative creates for the tag's cluster-local host. A 
 tag by its host or by the Knative-Serving-Tag header, so a private tag must lose both.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence, Set
 from typing import TYPE_CHECKING
 

@@ -1,7 +1,5 @@
 """The state and steps that all of Knative Serving's reconcilers have in common."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from datetime import datetime
 from typing import Any

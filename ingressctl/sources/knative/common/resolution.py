@@ -1,7 +1,5 @@
 """Resolve the traffic targets of a Route to ready revisions."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Hashable, Iterable
 
 from ingressctl.api.knative import keys

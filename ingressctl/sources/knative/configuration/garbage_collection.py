@@ -1,7 +1,5 @@
 """Delete a Configuration's unrouted Revisions according to config-gc."""
 
-from __future__ import annotations
-
 import math
 from collections.abc import Sequence
 from datetime import datetime

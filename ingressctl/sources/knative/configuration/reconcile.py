@@ -1,7 +1,5 @@
 """Reconcile a Configuration: one Revision per generation, and the latest that is ready."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from datetime import datetime
 from functools import partial

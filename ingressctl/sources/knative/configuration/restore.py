@@ -5,8 +5,6 @@ Without a correction, the oldest Revision would pass for the current one and get
 module finds the right number, and `extensions.serving.generations` stores it as an offset.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from ingressctl.api import backups

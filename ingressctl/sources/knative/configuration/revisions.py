@@ -1,7 +1,5 @@
 """Find or create the Revision for a Configuration's current generation."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from ingressctl.api.formats.timestamps import format_timestamp

@@ -1,7 +1,5 @@
 """Default and compare the revision templates of Services and Configurations."""
 
-from __future__ import annotations
-
 from ingressctl.api.knative import serving_config
 from ingressctl.api.knative.admission import defaulting, normalization
 from ingressctl.api.knative.admission.fields import WrongTypeError

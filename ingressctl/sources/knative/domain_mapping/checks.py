@@ -1,7 +1,5 @@
 """Check that a DomainMapping has a claim on its domain, and that its target exists."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from ingressctl.api.refs import Raw, Ref, group_of, ref_of

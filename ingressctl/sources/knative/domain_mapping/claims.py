@@ -1,7 +1,5 @@
 """ClusterDomainClaims, which reserve a domain for the DomainMappings of one namespace."""
 
-from __future__ import annotations
-
 from datetime import datetime
 from typing import TYPE_CHECKING
 

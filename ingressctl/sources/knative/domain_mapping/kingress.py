@@ -1,7 +1,5 @@
 """Build the KIngress of a DomainMapping, and withdraw it if it is unprotected."""
 
-from __future__ import annotations
-
 from ingressctl.api.knative import ingresses, keys
 from ingressctl.api.knative.ingresses import EXTERNAL
 from ingressctl.api.kserve import route_labels

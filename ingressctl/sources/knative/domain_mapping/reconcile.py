@@ -1,7 +1,5 @@
 """Reconcile a DomainMapping into a ClusterDomainClaim, a KIngress and a Certificate."""
 
-from __future__ import annotations
-
 from datetime import datetime
 
 from ingressctl.api.knative import names

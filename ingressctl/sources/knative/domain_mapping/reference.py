@@ -1,7 +1,5 @@
 """Resolve the target of a DomainMapping to a Service in its own namespace."""
 
-from __future__ import annotations
-
 import re
 from typing import NamedTuple
 

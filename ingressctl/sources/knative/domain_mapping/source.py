@@ -1,7 +1,5 @@
 """The source declarations for DomainMappings and their ClusterDomainClaims."""
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from ingressctl.core.deferred import DeferredModule

@@ -1,7 +1,5 @@
 """Check KIngresses for mistakes that their reconciler does not see."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from ingressctl.api.formats.messages import spelling

@@ -1,7 +1,5 @@
 """Remove the routes of a KIngress's previous class, but only once traffic has left them."""
 
-from __future__ import annotations
-
 from datetime import datetime
 
 from ingressctl.api.formats.timestamps import parse_timestamp

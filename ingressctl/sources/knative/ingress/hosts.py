@@ -1,7 +1,5 @@
 """Decide which hosts a KIngress may serve, and on which gateways."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator
 
 from ingressctl.api import limits

@@ -4,8 +4,6 @@ A Service that is a component of an InferenceService is no member itself. That m
 reach its routes at the local gateway, where the revision and the pod are chosen.
 """
 
-from __future__ import annotations
-
 from contextlib import suppress
 
 from ingressctl.api import model_host as api

@@ -1,7 +1,5 @@
 """The reasons why a KIngress is not served as written."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from ingressctl.api.formats.network import certificates

@@ -1,7 +1,5 @@
 """Turn a provider's probes into one request per gateway pod, and judge the results."""
 
-from __future__ import annotations
-
 from collections.abc import Container, Iterable, Iterator
 from functools import partial
 from itertools import islice

@@ -1,7 +1,5 @@
 """Reconcile a KIngress with the provider that its ingress class selects."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from datetime import datetime
 from functools import partial

@@ -1,7 +1,5 @@
 """The source declaration for KIngress."""
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from ingressctl.api.knative import ingresses

@@ -3,8 +3,6 @@
 With the `kingress-conditions` switch off, reasons and messages are those of Knative's adapters.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

@@ -1,7 +1,5 @@
 """State which hosts of a KIngress are private. It may be malformed or oversized."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Sequence
 

@@ -1,7 +1,5 @@
 """Report in a Metric's status whether the autoscaler can scrape the revision's pods."""
 
-from __future__ import annotations
-
 from datetime import datetime
 
 from ingressctl.api.observed_generation import is_observed

@@ -1,7 +1,5 @@
 """The source declaration for Metric."""
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from ingressctl.core.deferred import DeferredModule

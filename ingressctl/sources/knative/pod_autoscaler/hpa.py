@@ -1,7 +1,5 @@
 """Reconcile a PodAutoscaler of the HPA class, which delegates to a HorizontalPodAutoscaler."""
 
-from __future__ import annotations
-
 import math
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Reconcile a PodAutoscaler of the KPA class, which scales with the request load."""
 
-from __future__ import annotations
-
 import math
 
 from ingressctl.api.knative import keys

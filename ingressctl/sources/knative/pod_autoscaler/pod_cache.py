@@ -1,7 +1,5 @@
 """Reduce a revision's pods to what Serving's reconcilers read, before they are cached."""
 
-from __future__ import annotations
-
 from ingressctl.api.formats.mappings import select_keys
 from ingressctl.api.knative import keys
 from ingressctl.api.refs import Raw, labels_of

@@ -1,7 +1,5 @@
 """Find a revision's ready pods, and how the autoscaler can reach their queue-proxies."""
 
-from __future__ import annotations
-
 from datetime import datetime
 
 from ingressctl.api.knative import keys

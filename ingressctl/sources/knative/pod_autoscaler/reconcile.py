@@ -1,7 +1,5 @@
 """Reconcile a PodAutoscaler according to its class."""
 
-from __future__ import annotations
-
 from datetime import datetime
 
 from ingressctl.api.knative import autoscaler_config, autoscaling

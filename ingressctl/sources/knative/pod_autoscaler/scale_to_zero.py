@@ -5,8 +5,6 @@ is removed when the activators answer at the public endpoints and the grace peri
 gateway time to learn of them.
 """
 
-from __future__ import annotations
-
 import contextlib
 
 from ingressctl.api.formats.go import go_values

@@ -1,7 +1,5 @@
 """The source declaration for PodAutoscaler."""
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from ingressctl.api.records import replace

@@ -1,7 +1,5 @@
 """The state of one PodAutoscaler reconcile, and the steps that both classes share."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from datetime import datetime
 from typing import Literal

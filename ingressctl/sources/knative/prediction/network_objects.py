@@ -5,8 +5,6 @@ it. Configurations, Revisions and autoscalers only decide when a revision is rea
 stand-ins replace them. That makes a prediction much cheaper than simulating all of Serving.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from datetime import UTC, datetime
 from typing import TYPE_CHECKING, Any

@@ -5,8 +5,6 @@ provider can reach a revision when ingressctl does not run Serving. An up-to-dat
 takes precedence over spec.traffic, and is the only place where rollouts appear.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from functools import partial
 from typing import TYPE_CHECKING

@@ -1,7 +1,5 @@
 """Declare a Revision's PodAutoscaler."""
 
-from __future__ import annotations
-
 from ingressctl.api.formats.mappings import omit_empty
 from ingressctl.api.knative import keys
 from ingressctl.api.refs import Raw, annotations_of, labels_of

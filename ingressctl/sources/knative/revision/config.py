@@ -1,9 +1,6 @@
 """Load the settings that shape a Revision's pods from Knative's ConfigMaps."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
-from typing import TypeVar
 
 from ingressctl.api.knative import (
     autoscaler_config,
@@ -32,8 +29,6 @@ _POD_KEYS = {
 
 Adding a prefix restarts the pods in every cluster that sets such a key.
 """
-
-T = TypeVar("T")
 
 
 class RevisionConfig(Record, kw_only=True):
@@ -74,7 +69,7 @@ def _load(reader: Reader) -> RevisionConfig:
     )
 
 
-def _parse(name: str, parse: Callable[[Mapping[str, str]], T], reader: Reader) -> T:
+def _parse[T](name: str, parse: Callable[[Mapping[str, str]], T], reader: Reader) -> T:
     try:
         return parse(read_config_map(name, reader))
     except ConfigError as error:

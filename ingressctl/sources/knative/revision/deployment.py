@@ -4,8 +4,6 @@ A label holds a hash of the inputs of the pod template. While they stay the same
 template is kept as it is, whichever version of Knative or ingressctl rendered it.
 """
 
-from __future__ import annotations
-
 import hashlib
 import json
 from collections.abc import Mapping

@@ -1,7 +1,5 @@
 """Pin each of a Revision's images to a digest, once, and record it in the status."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from ingressctl.api.formats import image_references

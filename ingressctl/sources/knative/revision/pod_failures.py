@@ -1,7 +1,5 @@
 """Find out why a Revision's pod is not ready."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Literal, NamedTuple
 

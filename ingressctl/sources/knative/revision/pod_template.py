@@ -1,7 +1,5 @@
 """Build a Revision's pod template: the user's containers, followed by the queue-proxy."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from typing import Any
 

@@ -3,8 +3,6 @@
 Even the order of JSON fields is Knative's, so that handing a cluster back restarts no pod.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Mapping
 from typing import Any

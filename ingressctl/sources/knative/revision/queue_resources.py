@@ -1,7 +1,5 @@
 """Compute the queue-proxy's resource requests and limits."""
 
-from __future__ import annotations
-
 import math
 from collections.abc import Iterator
 

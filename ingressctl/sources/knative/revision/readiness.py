@@ -1,7 +1,5 @@
 """Derive a Revision's conditions from its Deployment, pods and PodAutoscaler."""
 
-from __future__ import annotations
-
 from ingressctl.api.knative import keys
 from ingressctl.api.refs import Raw, is_terminating, labels_of
 from ingressctl.core.kinds import POD

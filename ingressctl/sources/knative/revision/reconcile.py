@@ -1,7 +1,5 @@
 """Reconcile a Revision."""
 
-from __future__ import annotations
-
 from datetime import datetime
 
 from ingressctl.api.kserve.config.configmaps import ConfigError

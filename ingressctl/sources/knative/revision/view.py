@@ -1,7 +1,5 @@
 """A read-only view of a Revision, with the metadata that its children inherit."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 
 from ingressctl.api import backups

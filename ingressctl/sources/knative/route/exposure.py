@@ -4,8 +4,6 @@ An error normally leaves the KIngress as it is. That must not keep a private Rou
 module edits the stored KIngress and relies on neither the targets nor config-network.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 import msgspec

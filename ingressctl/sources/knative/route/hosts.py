@@ -1,7 +1,5 @@
 """The hosts and visibility of each tag of a Route. The empty tag is the Route itself."""
 
-from __future__ import annotations
-
 from ingressctl.api import dns
 from ingressctl.api.records import Record
 from ingressctl.api.refs import Raw, labels_of, ref_of

@@ -1,7 +1,5 @@
 """Build the KIngress of a Route from its resolved targets."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterable, Iterator, Mapping
 

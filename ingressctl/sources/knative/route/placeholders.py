@@ -1,7 +1,5 @@
 """The placeholder Services, which make a Route's cluster-local hosts resolve to the gateway."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 
 from ingressctl.api.knative import ingresses, keys

@@ -1,7 +1,5 @@
 """Reconcile a Route into a KIngress, placeholder Services and Certificates."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from datetime import UTC, datetime, timedelta
 

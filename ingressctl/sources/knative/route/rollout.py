@@ -4,8 +4,6 @@ The state is stored in an annotation of the KIngress, in Knative's format, so ei
 continue a rollout that the other started. Times and durations are in nanoseconds.
 """
 
-from __future__ import annotations
-
 import math
 from collections.abc import Iterable, Mapping
 
@@ -83,7 +81,7 @@ def parse(text: str) -> Rollout:
     """Parse the annotation. Users can edit it, so an inconsistent state counts as none."""
     try:
         stored = msgspec.json.decode(text, type=Rollout)
-    except (msgspec.DecodeError, RecursionError):
+    except msgspec.DecodeError, RecursionError:
         return Rollout()
     return stored if all(map(_is_consistent, stored.configurations)) else Rollout()
 

@@ -1,7 +1,5 @@
 """The URLs and the traffic list in a Route's status."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Sequence
 
 from ingressctl.api.refs import Raw

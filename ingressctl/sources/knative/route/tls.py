@@ -1,7 +1,5 @@
 """Decide which Certificates a Route needs."""
 
-from __future__ import annotations
-
 import zlib
 from collections.abc import Mapping, Sequence
 

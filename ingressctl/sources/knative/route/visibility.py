@@ -1,7 +1,5 @@
 """Check the visibility labels of Knative Services and Routes."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from ingressctl.api.kserve.inferenceservices import KNATIVE_VISIBILITY

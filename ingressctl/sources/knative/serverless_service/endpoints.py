@@ -3,8 +3,6 @@
 Kubernetes mirrors them to the EndpointSlices that gateways read.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from ingressctl.api.knative import ports

@@ -4,8 +4,6 @@ A sidecar normally picks any pod of a Service. With these objects, a request tha
 passthrough header goes to the pod whose IP it was sent to.
 """
 
-from __future__ import annotations
-
 from datetime import datetime
 
 from ingressctl.api.formats.mappings import get_mapping, list_items

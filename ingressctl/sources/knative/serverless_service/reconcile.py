@@ -1,7 +1,5 @@
 """Reconcile a ServerlessService."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from datetime import datetime
 

@@ -4,8 +4,6 @@ The private Service selects the revision's pods. The public one, which gateways 
 selector: its Endpoints list either those pods or the activators.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any, Literal
 

@@ -1,7 +1,5 @@
 """Choose which activators serve a revision, by Knative's consistent hashing."""
 
-from __future__ import annotations
-
 import bisect
 from collections.abc import Collection
 

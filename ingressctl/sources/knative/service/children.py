@@ -1,7 +1,5 @@
 """Declare the Configuration and the Route of a Knative Service."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

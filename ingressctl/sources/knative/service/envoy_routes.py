@@ -3,8 +3,6 @@
 With any other provider, Knative's own networking layer routes the Service.
 """
 
-from __future__ import annotations
-
 from datetime import datetime
 
 from ingressctl.api.kserve.config import configmaps
@@ -54,7 +52,7 @@ def _list_host_claims(obj: Raw, reader: Reader) -> tuple[Claim, ...]:
         return ()
     try:
         route = traffic.build_route(obj, reader=reader)
-    except (naming.InvalidNameError, configmaps.ConfigError):
+    except naming.InvalidNameError, configmaps.ConfigError:
         return ()
     public = (host for host in (route.hosts() if route else ()) if host.reach == "public")
     return tuple(_build_claim(host, owner) for host in dict.fromkeys(public))

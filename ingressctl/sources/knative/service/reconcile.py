@@ -1,7 +1,5 @@
 """Reconcile a Knative Service into a Configuration and a Route, and summarize their status."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from datetime import datetime
 from functools import partial

@@ -1,7 +1,5 @@
 """Choose between editing `spec.canary` and `canaryTrafficPercent`."""
 
-from __future__ import annotations
-
 from ingressctl.api.annotations.keys import ABORTED_GENERATION
 from ingressctl.api.kserve import rollouts
 from ingressctl.api.kserve.config import configmaps

@@ -1,7 +1,5 @@
 """Set, promote or abort the `canaryTrafficPercent` of a service's components."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from ingressctl.api.formats.mappings import get_mapping

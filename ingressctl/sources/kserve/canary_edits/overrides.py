@@ -1,7 +1,5 @@
 """Handle the annotations that send traffic to a canary regardless of its weight in the spec."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection
 

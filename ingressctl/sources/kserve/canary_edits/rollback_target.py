@@ -5,8 +5,6 @@ Knative gives all traffic to the old canary until the new revision is ready, and
 canary as rolled out.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from datetime import datetime
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """Set, promote or abort the entries of `spec.canary`."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Mapping
 
 from ingressctl.api.formats.mappings import omit_keys

@@ -4,8 +4,6 @@ The pinned Route overrides `canaryTrafficPercent` there, and an edit of the spec
 webhook. So the edit is to the stored progress, and the controller then moves the traffic.
 """
 
-from __future__ import annotations
-
 from ingressctl.api.formats.mappings import get_mapping, get_text
 from ingressctl.api.kserve import model_records, rollouts
 from ingressctl.api.kserve.inferenceservices import InferenceService

@@ -4,8 +4,6 @@ In Standard mode, KServe gives a canary a fixed size, and subtracts that from th
 `minReplicas`. A plan needs both at the size of the service, so that field must be their sum.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from datetime import datetime
 

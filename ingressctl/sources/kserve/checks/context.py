@@ -1,7 +1,5 @@
 """The check context, extended with InferenceServices and KServe's ingress configuration."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 
 from ingressctl.api.kserve.config import configmaps

@@ -1,7 +1,5 @@
 """Report the harms of the edits that admission has let pass."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import TYPE_CHECKING
 

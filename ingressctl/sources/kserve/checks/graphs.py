@@ -5,8 +5,6 @@ A public host of this cluster either hairpins through the gateway or does not re
 if the path names a model.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import TYPE_CHECKING
 

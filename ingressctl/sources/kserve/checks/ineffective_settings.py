@@ -1,7 +1,5 @@
 """Report the settings of an InferenceService that its mode, or ingressctl, does not act on."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from ingressctl.api.annotations import upstream_keys

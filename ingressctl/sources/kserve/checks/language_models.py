@@ -1,7 +1,5 @@
 """Check the services that list models for short stream limits and ineffective rewrites."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import suppress
 

@@ -1,7 +1,5 @@
 """The entry points of the KServe checks."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from ingressctl.api.refs import Raw, ref_of

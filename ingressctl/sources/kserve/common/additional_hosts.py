@@ -1,7 +1,5 @@
 """Find the hosts that an object keeps when ``additionalIngressDomains`` changes."""
 
-from __future__ import annotations
-
 from urllib.parse import urlsplit
 
 from ingressctl.api.kserve.config import configmaps

@@ -1,7 +1,5 @@
 """Build KServe-compatible HorizontalPodAutoscalers for components and routers."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import Any
 

@@ -5,8 +5,6 @@ cluster-local URL gives no priority, so a formerly private object cannot take a 
 that serves it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from ingressctl.api.formats.mappings import get_mapping

@@ -4,8 +4,6 @@ Keys are read through the recording reader, so changing one re-queues only the o
 Parsed values are cached.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Mapping
 from functools import cache

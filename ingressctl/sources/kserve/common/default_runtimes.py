@@ -5,8 +5,6 @@ rendered on its own. None declares ports. Images are omitted because they depend
 installation.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from functools import cache
 from typing import Any, NamedTuple

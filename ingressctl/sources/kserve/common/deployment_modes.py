@@ -1,7 +1,5 @@
 """Resolve an object's deployment mode and the provider that routes it."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from ingressctl.api.kserve.config import configmaps

@@ -1,7 +1,5 @@
 """Derive the hosts of a service or graph. `core.naming` renders the templates."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 
 from ingressctl.api import dns

@@ -1,7 +1,5 @@
 """Choose the public gateways of a service or graph, by its annotation and its tenant policy."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from ingressctl.api.kserve.config.configmaps import IngressConfig

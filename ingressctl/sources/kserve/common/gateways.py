@@ -1,7 +1,5 @@
 """Select the gateways that routes attach to, and the features that the settings allow there."""
 
-from __future__ import annotations
-
 from ingressctl.api import gateway_features
 from ingressctl.api.kserve.config.configmaps import IngressConfig
 from ingressctl.core.provider import Traits

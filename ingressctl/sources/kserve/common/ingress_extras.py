@@ -4,8 +4,6 @@
 annotations take precedence. TLS_ANNOTATION overrides the Secret, and "" disables TLS.
 """
 
-from __future__ import annotations
-
 from ingressctl.api.kserve.config.configmaps import IngressConfig
 from ingressctl.api.kserve.inferenceservices import TLS_ANNOTATION
 from ingressctl.api.records import replace

@@ -4,8 +4,6 @@ KServe fails if config-autoscaler is missing. A compatibility switch falls back 
 instead, which does not allow zero. So does ingressctl's own Serving, which needs no ConfigMaps.
 """
 
-from __future__ import annotations
-
 import re
 
 from ingressctl.api.kserve.config import configmaps

@@ -4,8 +4,6 @@ KServe passes on only Knative's visibility label, and none to the leftovers of r
 ingressctl can close those hosts only if it is Knative's networking layer.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import suppress
 

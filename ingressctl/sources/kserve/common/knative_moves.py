@@ -4,8 +4,6 @@ A KIngress has one class, and so one public and one local gateway. While two pro
 other gateway gets routes of the Service's owner, which forward to that local gateway.
 """
 
-from __future__ import annotations
-
 from ingressctl.api.refs import Raw, Ref, kind_of, owner_of, ref_of
 from ingressctl.core.kinds import KNATIVE_INGRESS
 from ingressctl.core.snapshot import Reader

@@ -5,8 +5,6 @@ rejects an Ingress with both ingressClassName and the legacy class annotation, s
 dropped when a class is configured.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from ingressctl.api.annotations import keys

@@ -1,7 +1,5 @@
 """Build the model host's route from inferenceservice-config, and forward it to the second hop."""
 
-from __future__ import annotations
-
 from functools import partial
 
 from ingressctl.api.kserve.config.configmaps import ConfigError

@@ -1,7 +1,5 @@
 """Read model properties from a predictor spec."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from itertools import pairwise
 from typing import Any

@@ -1,7 +1,5 @@
 """Keep serving hosts that clients still use, although the settings now give another name."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable
 from urllib.parse import urlsplit
 

@@ -4,8 +4,6 @@ A label can make the whole object, one component or one tag private. Knative cre
 Service named ``TAG-NAME`` for each tag, the tag's *placeholder*, and users put a tag's label there.
 """
 
-from __future__ import annotations
-
 from collections.abc import Container, Iterator
 
 from ingressctl.api.formats.mappings import get_mapping, list_items

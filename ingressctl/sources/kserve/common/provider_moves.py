@@ -4,8 +4,6 @@ The primary provider decides everything but the routes. For each one in `additio
 pipeline repeats the reconcile with `Reader.additional_provider` set, and keeps only the routes.
 """
 
-from __future__ import annotations
-
 from ingressctl.api.knative import ingresses
 from ingressctl.api.kserve.config.configmaps import IngressConfig
 from ingressctl.api.refs import Ref

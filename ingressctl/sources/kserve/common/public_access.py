@@ -3,8 +3,6 @@
 The ingress settings give the defaults, and each has an annotation that overrides it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from ingressctl.api import dns

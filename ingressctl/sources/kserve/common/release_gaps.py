@@ -1,7 +1,5 @@
 """Report what a service or graph asks for, but the cluster's release of KServe lacks."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from copy import copy
 from typing import Any

@@ -1,7 +1,5 @@
 """The interface that InferenceService and InferenceGraph views share."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any, Protocol
 

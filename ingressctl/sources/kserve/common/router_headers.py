@@ -1,7 +1,5 @@
 """Find the services with tags that a graph reaches, and whether routers forward their header."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 from contextlib import suppress
 from functools import partial

@@ -1,7 +1,5 @@
 """Read the arguments and ports of a component's containers, from its spec and its runtime."""
 
-from __future__ import annotations
-
 import re
 
 from ingressctl.api.admission.implementations import KSERVE_CONTAINER

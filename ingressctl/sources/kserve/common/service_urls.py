@@ -5,8 +5,6 @@ KServe takes the protocol from a named runtime and ignores the service's protoco
 compatibility switch honors protocolVersion if the runtime supports it, and rejects gRPC.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from ingressctl.api.formats.mappings import get_mapping

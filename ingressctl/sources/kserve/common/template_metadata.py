@@ -4,8 +4,6 @@ Workloads inherit their owner's metadata. Turning on tags would otherwise restar
 the user is about to debug. ingressctl's own annotations are never inherited; see `metadata`.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable
 

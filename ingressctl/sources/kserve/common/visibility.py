@@ -1,7 +1,5 @@
 """Decide whether a service or graph is cluster-local."""
 
-from __future__ import annotations
-
 from ingressctl.api.kserve.config.configmaps import IngressConfig
 from ingressctl.api.kserve.inferenceservices import (
     CLUSTER_LOCAL,

@@ -1,7 +1,5 @@
 """Warn where a plan lets a transformer or explainer call a model of another version."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from datetime import UTC, datetime
 

@@ -1,7 +1,5 @@
 """The rules for edits that would release a model which no pinned Route can hold back."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from ingressctl.api.formats.mappings import get_mapping

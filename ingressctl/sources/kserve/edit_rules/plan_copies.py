@@ -1,7 +1,5 @@
 """Report a rollout plan that KServe copies to the pods, so that each edit of it replaces them."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from ingressctl.api.kserve.config import configmaps

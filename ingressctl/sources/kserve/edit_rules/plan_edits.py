@@ -1,7 +1,5 @@
 """The rules for edits that give traffic to a model which the rollout plan has not accepted."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from ingressctl.api.kserve import rollouts

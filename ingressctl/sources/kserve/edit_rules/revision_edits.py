@@ -1,7 +1,5 @@
 """The rules for Knative-mode edits whose traffic KServe moves before the revisions are ready."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from ingressctl.api.annotations.keys import TAG_HEADER

@@ -1,7 +1,5 @@
 """The rules for edits that a rollout plan does not cover, or that it leaves without effect."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from ingressctl.api.formats.mappings import omit_keys

@@ -1,7 +1,5 @@
 """Announce what `maxSurge: 0` costs: an outage, or one pod less, while a model loads."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from ingressctl.api.kserve import rollouts

@@ -1,7 +1,5 @@
 """Run the rules on an edit."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 
 from ingressctl.api import backups

@@ -1,7 +1,5 @@
 """The rules for edits that move traffic between a Standard-mode predictor and its canaries."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from ingressctl.api.formats.messages import masking

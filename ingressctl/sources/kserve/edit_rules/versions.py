@@ -1,7 +1,5 @@
 """Read what one version of an edited service would run."""
 
-from __future__ import annotations
-
 from datetime import UTC, datetime
 
 from ingressctl.api.kserve import rollouts
@@ -28,7 +26,7 @@ def is_valid(scope: ServiceScope) -> bool:
     try:
         scope.load_ingress()
         return not validation.find_errors(scope.service, scope.mode, scope.reader)
-    except (FieldTypeError, ConfigError):
+    except FieldTypeError, ConfigError:
         return False
 
 

@@ -1,7 +1,5 @@
 """The rules for Standard-mode edits whose workloads cannot be replaced without harm."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from ingressctl.api.formats.mappings import get_mapping

@@ -1,7 +1,5 @@
 """Build the router's HPA or KEDA ScaledObject in Standard mode."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from ingressctl.api.refs import Raw, Ref

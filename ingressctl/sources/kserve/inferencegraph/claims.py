@@ -4,8 +4,6 @@ In Knative mode this is the host of a Knative Service with the graph's name, whi
 InferenceService of the same name. Stopped and cluster-local graphs claim nothing.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from ingressctl.api.kserve.config import configmaps
@@ -27,7 +25,7 @@ def list_claims(obj: Raw, reader: Reader) -> tuple[Claim, ...]:
     """Return a claim for each public host of the graph."""
     try:
         names = tuple(list_hosts(obj, reader))
-    except (configmaps.ConfigError, FieldTypeError, naming.InvalidNameError):
+    except configmaps.ConfigError, FieldTypeError, naming.InvalidNameError:
         return claim_priority.build_claims(obj, (), reader, kept=True)
     return claim_priority.build_claims(obj, names, reader)
 

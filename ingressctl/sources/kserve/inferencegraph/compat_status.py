@@ -1,7 +1,5 @@
 """Build the graph status exactly as KServe does, for KServe-compatible mode."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from ingressctl.api.formats.mappings import get_mapping, omit_empty, omit_keys

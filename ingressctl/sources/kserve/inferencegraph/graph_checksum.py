@@ -5,8 +5,6 @@ checksum in the pod template makes an edit a rollout instead, whose progress is 
 status. A graph gets the checksum with its first edit, so routers that predate it keep running.
 """
 
-from __future__ import annotations
-
 import hashlib
 import json
 from typing import Any
@@ -57,6 +55,6 @@ def _compute_checksum(text: str) -> str:
     try:
         document: Any = json.loads(text)
         fields = {key: value for key, value in document.items() if key not in _SCALING_FIELDS}
-    except (ValueError, AttributeError, RecursionError):  # the ConfigMap was edited by hand
+    except ValueError, AttributeError, RecursionError:  # the ConfigMap was edited by hand
         return ""
     return hashlib.sha256(json.dumps(fields, sort_keys=True).encode()).hexdigest()[:16]

@@ -6,8 +6,6 @@ and characters are escaped as in Go. Kubernetes types (affinity, tolerations) ke
 order, so an equivalent stored argument is reused as is.
 """
 
-from __future__ import annotations
-
 import json
 from typing import Any
 

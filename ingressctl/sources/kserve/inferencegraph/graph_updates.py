@@ -1,7 +1,5 @@
 """Report whether an edit of a graph has reached all its routers."""
 
-from __future__ import annotations
-
 from ingressctl.api.observed_generation import is_observed, is_outdated
 from ingressctl.api.refs import Raw
 from ingressctl.core import waits

@@ -1,7 +1,5 @@
 """Build the Knative Service that runs a graph's router."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from ingressctl.api.formats.mappings import omit_keys

@@ -5,8 +5,6 @@ to the graph makes it copy them again, so a status annotation changes when the r
 For the same reason, writes that can wait do so until a new address has pods.
 """
 
-from __future__ import annotations
-
 import hashlib
 from collections.abc import Iterator
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """Apply the verdict on a graph's steps to its hosts, and report it in its status."""
 
-from __future__ import annotations
-
 from contextlib import suppress
 from datetime import datetime
 

@@ -1,7 +1,5 @@
 """Reconcile an InferenceGraph: configuration, mode, targets, objects, route, status."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from datetime import datetime
 from functools import partial

@@ -5,8 +5,6 @@ host from domainTemplate is routed to the router's Service through the same prov
 as an InferenceService, unless the graph is cluster-local.
 """
 
-from __future__ import annotations
-
 from ingressctl.api import dns
 from ingressctl.api.formats.go import durations
 from ingressctl.api.kserve.config.configmaps import IngressConfig

@@ -1,7 +1,5 @@
 """The routing phase of a graph: wait for the router, route it, check the gateway."""
 
-from __future__ import annotations
-
 from ingressctl.api.kserve.config.configmaps import ConfigError
 from ingressctl.api.records import replace
 from ingressctl.core import naming, passes
@@ -66,7 +64,7 @@ def check_knative_host(scope: GraphScope) -> GraphRoutingResult:
     """Check that the host Knative would assign is allowed and has no other owner."""
     try:
         host = knative_workload.render_public_host(scope)
-    except (ConfigError, naming.InvalidNameError):  # Knative reports this itself
+    except ConfigError, naming.InvalidNameError:  # Knative reports this itself
         return skip_route(ConditionState("True"))
     finding = passes.check_host(host, scope.graph.ref, scope.reader) if host else None
     found = (finding,) if finding else ()

@@ -4,8 +4,6 @@ One edit closes a graph's host and updates its routers, but a pod can start befo
 dropped a route. The same applies to the hosts of the graphs that call this one.
 """
 
-from __future__ import annotations
-
 from contextlib import suppress
 from datetime import datetime
 

@@ -1,7 +1,5 @@
 """List the router objects to apply, in order, and the stale ones to delete."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from ingressctl.api.records import replace

@@ -1,7 +1,5 @@
 """Build the router's pod spec for both deployment modes."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Mapping
 from typing import Any

@@ -1,7 +1,5 @@
 """Read the observed or assumed status of a graph's router workload."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

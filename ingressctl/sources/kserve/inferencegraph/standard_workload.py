@@ -1,7 +1,5 @@
 """Build the Service and Deployment of a graph's router in Standard mode."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from ingressctl.api.formats.mappings import get_mapping, omit_keys

@@ -3,8 +3,6 @@
 Ready aggregates GraphValid, ServicesResolved, RouterReady and, if it applies, RouteReady.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from typing import Any
 

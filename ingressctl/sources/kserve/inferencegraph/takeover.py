@@ -7,8 +7,6 @@ The status records that a graph came from KServe. A restore drops the status, so
 Service has a copy of the mark.
 """
 
-from __future__ import annotations
-
 from contextlib import suppress
 from datetime import datetime
 

@@ -3,10 +3,6 @@
 The lookups are recorded, so the graph is reconciled again whenever a target changes.
 """
 
-from __future__ import annotations
-
-from typing import TypeVar
-
 from ingressctl.api.admission.graphs import locations, steps
 from ingressctl.api.formats.mappings import get_text
 from ingressctl.api.kserve import inferencegraphs, inferenceservices
@@ -20,8 +16,6 @@ from ingressctl.core.snapshot import Reader
 from ingressctl.core.values import Value
 from ingressctl.sources.kserve.common import configuration, service_urls
 from ingressctl.sources.kserve.common.service_urls import TargetError
-
-Target = TypeVar("Target", Step, Fallback)
 
 _UNREADY = ("ServiceNotReady", "GraphNotReady")
 
@@ -71,7 +65,9 @@ class _Resolver:
             steps.append(step if not step.serviceUrl else replace(step, path=""))
         return replace(node, steps=steps)
 
-    def _resolve_target(self, target: Target, path: str, field_path: str) -> Target:
+    def _resolve_target[Target: (Step, Fallback)](
+        self, target: Target, path: str, field_path: str
+    ) -> Target:
         """Return the step or fallback with its URL, or unchanged after recording a problem."""
         name, reader = target.serviceName or target.graphName, self._reader
         if target.serviceUrl or not name:

@@ -3,8 +3,6 @@
 Cycles across graphs are detected by following graphName references.
 """
 
-from __future__ import annotations
-
 from ingressctl.api import admission
 from ingressctl.api.admission import FieldError, size
 from ingressctl.api.admission.graphs import cross_graph

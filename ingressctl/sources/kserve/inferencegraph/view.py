@@ -4,8 +4,6 @@ The spec is parsed leniently, because KServe's minimal CRD stores it unvalidated
 full schema are reported by validation instead.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

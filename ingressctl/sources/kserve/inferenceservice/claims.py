@@ -4,8 +4,6 @@ Hosts for path-based routing are shared and never claimed. Stopped and cluster-l
 nothing.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from functools import partial
 
@@ -45,7 +43,7 @@ def _reaches_model_host(obj: Raw, reader: Reader) -> bool:
     try:
         config, ingress = configuration.load(reader), configuration.load_ingress(reader)
         mode = deployment_modes.resolve(views.get_view(obj, reader.snapshot), config, reader)
-    except (configmaps.ConfigError, FieldTypeError):
+    except configmaps.ConfigError, FieldTypeError:
         return False
     providers = provider_moves.list_in_use(mode, ingress, reader)
     return any(envoy_hop.reaches_model_host(provider, reader) for provider in providers)
@@ -59,7 +57,7 @@ def _list_host_claims(obj: Raw, reader: Reader) -> tuple[Claim, ...]:
             return claim_priority.build_claims(obj, (), reader, kept=True)
         mode = deployment_modes.resolve(service, config, reader)
         names = tuple(_list_public_hosts(service, mode, ingress, reader))
-    except (configmaps.ConfigError, FieldTypeError, naming.InvalidNameError):
+    except configmaps.ConfigError, FieldTypeError, naming.InvalidNameError:
         return claim_priority.build_claims(obj, (), reader, kept=True)
     return claim_priority.build_claims(
         obj, names, reader, kept=should_skip_update(service, config, reader)

@@ -1,7 +1,5 @@
 """Derive host names from the components of an InferenceService."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Sequence
 from urllib.parse import urlsplit
 
@@ -107,7 +105,7 @@ def _find_upcoming_host(
         return ""
     try:
         upcoming = predict_knative_host(service, reader)
-    except (ConfigError, naming.InvalidNameError):
+    except ConfigError, naming.InvalidNameError:
         return ""
     # The host of a new template counts only if the mass-change guard has been serving it.
     if keeps_domain and (upcoming == host or not _is_served(upcoming, service, reader)):

@@ -4,8 +4,6 @@ Each step adds objects to a `ComponentsResult`, and conditions to the status dra
 order is predictor, transformer, explainer. The first error ends the phase, and nothing is deleted.
 """
 
-from __future__ import annotations
-
 from datetime import datetime
 
 from ingressctl.api.kserve.inferenceservices import OPTIONAL_COMPONENTS, Component

@@ -1,7 +1,5 @@
 """Identify an edit of a service, in such a way that manifests and their stored forms agree."""
 
-from __future__ import annotations
-
 import hashlib
 
 import msgspec

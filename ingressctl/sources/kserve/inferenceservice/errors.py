@@ -1,7 +1,5 @@
 """Errors raised while building a component. The messages match KServe's."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Derive an InferenceService's inference path from its protocol."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from ingressctl.api.kserve import inferenceservices

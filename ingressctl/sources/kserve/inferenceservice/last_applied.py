@@ -4,8 +4,6 @@ This is for a service that cannot be routed from its spec: one that must withdra
 has no record of its xDS routes because it was unready during the upgrade from an older release.
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 from ingressctl.api.kserve.inferenceservices import (

@@ -1,7 +1,5 @@
 """Add an InferenceService to the model host."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from ingressctl.api import model_host as api

@@ -1,7 +1,5 @@
 """The result that the components phase accumulates during one reconcile."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from typing import Any

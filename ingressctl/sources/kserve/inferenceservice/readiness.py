@@ -1,7 +1,5 @@
 """The Ready conditions of components, and the Events for changes in readiness."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from ingressctl.api.kserve.inferenceservices import InferenceService

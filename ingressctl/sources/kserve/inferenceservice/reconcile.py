@@ -4,8 +4,6 @@ This is the `build` stage for that kind. A valid service goes through the compon
 builds its workloads, and then through the routing phase. A rollout runs both with its own weights.
 """
 
-from __future__ import annotations
-
 from datetime import datetime
 from typing import TYPE_CHECKING
 

@@ -1,7 +1,5 @@
 """The state of one reconcile: the status draft and the routing inputs and result."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
 from typing import Any

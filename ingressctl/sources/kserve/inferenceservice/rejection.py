@@ -1,7 +1,5 @@
 """Report an InferenceService that cannot be applied, and leave its objects unchanged."""
 
-from __future__ import annotations
-
 from ingressctl.api.admission import FieldError
 from ingressctl.api.formats.messages import field_paths
 from ingressctl.api.kserve.inferenceservices import (

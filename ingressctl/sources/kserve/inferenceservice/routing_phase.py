@@ -5,8 +5,6 @@ Each mode has one module that selects the routes and changes nothing (`standard_
 `knative_status`).
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 
 from ingressctl.api import model_host

@@ -1,7 +1,5 @@
 """The inputs shared by all steps of an InferenceService's components phase."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from datetime import datetime
 from typing import Any

@@ -1,7 +1,5 @@
 """Detect the REST and gRPC ports of a component's Service."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from typing import Any
 

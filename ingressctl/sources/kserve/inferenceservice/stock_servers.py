@@ -1,7 +1,5 @@
 """Recognize the model servers of KServe's own runtimes, whose responses `probe` can judge."""
 
-from __future__ import annotations
-
 import re
 
 from ingressctl.api.containers import get_flag

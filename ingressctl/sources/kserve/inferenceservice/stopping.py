@@ -4,8 +4,6 @@ The first reconcile after a stop clears the status except for the mode and the s
 revisions, so revision tracking restarts when the service resumes.
 """
 
-from __future__ import annotations
-
 from ingressctl.api.switches import Switch
 from ingressctl.core.results.outcome import KEEP_ALL
 from ingressctl.sources.kserve.common import visibility

@@ -4,8 +4,6 @@ KServe's rules apply under every compatibility setting. The stricter rules of in
 because an object that KServe admitted may be serving traffic.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from ingressctl.api import admission

@@ -3,11 +3,8 @@
 A variant is the stable predictor or one of its canaries.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Mapping
 from itertools import islice
-from typing import TypeVar
 
 from ingressctl.api.annotations import keys
 from ingressctl.api.formats import annotation_values as values
@@ -26,8 +23,6 @@ STICKY_SECONDS = keys.STICKY_SECONDS
 _ANNOTATIONS = frozenset({MIRROR, STICKY_COOKIE, STICKY_SECONDS})
 
 DEFAULT_STICKY_SECONDS = 3600
-
-_T = TypeVar("_T")
 
 
 class VariantOptions(Value, frozen=True):
@@ -59,7 +54,7 @@ def parse(service: InferenceService, reader: Reader) -> VariantOptions:
     )
 
 
-def read_annotation(service: InferenceService, key: str, parse: Callable[[str], _T]) -> _T | None:
+def read_annotation[T](service: InferenceService, key: str, parse: Callable[[str], T]) -> T | None:
     """Return the parsed annotation, or None if it is missing or invalid."""
     try:
         return parse(service.annotations.get(key, ""))

@@ -4,8 +4,6 @@ Host claims and reconciles share the views. Objects are immutable and each view 
 alive, so `id(obj)` is a safe key.
 """
 
-from __future__ import annotations
-
 from contextlib import suppress
 
 from ingressctl.api.kserve.config.configmaps import ConfigError

@@ -5,8 +5,6 @@ though, and needs neither a valid spec nor new pods. So a canary's share still f
 manifest says. It never rises.
 """
 
-from __future__ import annotations
-
 from ingressctl.api import limits
 from ingressctl.api.formats.mappings import get_mapping, list_items
 from ingressctl.api.kserve import rollouts

@@ -4,8 +4,6 @@ Labels and annotations are merged from the runtime, the service and the componen
 winning. Disallowed annotations are removed before merging.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Derive the URLs in a service's status from its routes and their Gateways."""
 
-from __future__ import annotations
-
 import ipaddress
 from collections.abc import Iterable, Iterator
 from contextlib import suppress

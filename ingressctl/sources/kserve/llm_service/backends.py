@@ -1,7 +1,5 @@
 """Build the Services and InferencePools of a service, and outline the pods behind them."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 
 from ingressctl.api.formats.mappings import get_mapping, omit_empty

@@ -3,8 +3,6 @@
 Only the model host checks credentials. KServe's Gateway forwards whatever it receives.
 """
 
-from __future__ import annotations
-
 from collections import deque
 from collections.abc import Callable, Iterator, Sequence
 

@@ -1,7 +1,5 @@
 """The reasons for which a service's routes are not written, or not known."""
 
-from __future__ import annotations
-
 from ingressctl.api.refs import Ref
 from ingressctl.core.results.outcome import Finding
 from ingressctl.finding_codes import codes

@@ -3,8 +3,6 @@
 Each member keeps its own route, and every route lists all members as weighted backends.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from functools import partial
 

@@ -1,7 +1,5 @@
 """Build the HTTPRoute that KServe manages for a service."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from typing import Any

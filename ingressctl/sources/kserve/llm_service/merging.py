@@ -1,7 +1,5 @@
 """Combine a service with its presets and baseRefs, as KServe does before it builds anything."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from functools import reduce
 from typing import Any

@@ -5,8 +5,6 @@ endpoint picker stays in the path. Everything follows from the objects that KSer
 status is written, so there is no record of what was served either.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import suppress
 from datetime import datetime

@@ -1,7 +1,5 @@
 """The names and labels that KServe gives to the objects of an LLMInferenceService."""
 
-from __future__ import annotations
-
 from ingressctl.api.annotations import keys
 from ingressctl.api.knative.names import build_child_name
 from ingressctl.api.refs import Raw, Ref, annotations_of

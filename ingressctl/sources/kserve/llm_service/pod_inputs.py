@@ -4,8 +4,6 @@ The pods themselves are not predicted. Only the fields that are known not to rea
 so an unknown field counts as a restart.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Predict the objects and the status that KServe's controller writes for a service."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 

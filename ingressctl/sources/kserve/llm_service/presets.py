@@ -1,7 +1,5 @@
 """The routing fields of KServe's presets, for inputs that do not include them."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from ingressctl.api.formats.mappings import get_mapping

@@ -1,7 +1,5 @@
 """Resolve the Gateways and routes that a service names."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 
 from ingressctl.api.formats.mappings import get_mapping

@@ -4,8 +4,6 @@ Many services share a Gateway, and the path selects one. Only paths that KServe 
 service's namespace are used, so that no annotation can send requests to another tenant's service.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 

@@ -5,8 +5,6 @@ therefore replaced only if the simulated change alters its prediction, so that t
 between versions never appears as the effect of a change.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import suppress
 from datetime import datetime

@@ -1,7 +1,5 @@
 """The source declaration for LLMInferenceServices."""
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 from urllib.parse import urlsplit
 

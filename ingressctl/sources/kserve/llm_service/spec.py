@@ -1,7 +1,5 @@
 """Read and validate the fields of an LLMInferenceService or its configs that decide routes."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from ingressctl.api import dns, limits

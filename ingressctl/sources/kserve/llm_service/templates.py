@@ -5,8 +5,6 @@ and passed to it as fields of their own. KServe's templates can reach the whole 
 needs more than this module offers makes the prediction unknown.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from typing import Any

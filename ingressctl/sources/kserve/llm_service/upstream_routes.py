@@ -1,7 +1,5 @@
 """Find the routes that forward to a Service, and so undo the privacy of what is behind it."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterator, Mapping, Sequence
 

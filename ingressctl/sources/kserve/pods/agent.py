@@ -1,7 +1,5 @@
 """Add the agent sidecar, which logs and batches requests or pulls models at run time."""
 
-from __future__ import annotations
-
 import copy
 import json
 from collections.abc import Mapping

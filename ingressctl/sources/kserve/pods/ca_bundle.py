@@ -4,8 +4,6 @@ The cluster's bundle is a ConfigMap next to inferenceservice-config. A pod can m
 ConfigMaps in its own namespace, so the bundle is copied there when a pod needs it.
 """
 
-from __future__ import annotations
-
 import posixpath
 
 from ingressctl.api.kserve.config import pod_config

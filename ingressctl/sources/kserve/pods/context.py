@@ -1,11 +1,10 @@
 """The inputs shared by all steps that complete a pod."""
 
-from __future__ import annotations
-
 import base64
 from collections.abc import Iterable, Mapping
 
 from ingressctl.api.kserve.config import pod_config
+from ingressctl.api.kserve.config.configmaps import ConfigModel
 from ingressctl.api.records import Record
 from ingressctl.api.refs import Kind, Raw, Ref
 from ingressctl.core.snapshot import Reader
@@ -36,9 +35,9 @@ class PodContext(Record):
     reader: Reader
     fetched: Fetched | None = None
 
-    def load_config(self, model: type[pod_config.C]) -> pod_config.C:
+    def load_config[C: ConfigModel](self, model: type[C]) -> C:
         """Return a key of inferenceservice-config. Raises ConfigError."""
-        config: pod_config.C = pod_config.parse(model, self.read_config(pod_config.KEYS[model]))
+        config: C = pod_config.parse(model, self.read_config(pod_config.KEYS[model]))
         return config
 
     def read_config(self, key: str) -> str | None:

@@ -4,8 +4,6 @@ A Secret's keys tell which storage it is for. Credentials are passed by referenc
 appear in the pod.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 
 from ingressctl.api.kserve.config.pod_config import CredentialsConfig, S3Config

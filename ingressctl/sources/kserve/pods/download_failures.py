@@ -1,7 +1,5 @@
 """Recognize pods whose storage initializer has failed, or whose model server keeps crashing."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from ingressctl.api.refs import Raw, annotations_of, is_terminating, labels_of

@@ -1,7 +1,5 @@
 """Edit a pod spec in place. Every function is idempotent."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import Any
 

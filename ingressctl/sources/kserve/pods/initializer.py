@@ -1,7 +1,5 @@
 """Build the storage initializer, the init container that downloads models."""
 
-from __future__ import annotations
-
 import copy
 from collections.abc import Iterable
 

@@ -4,8 +4,6 @@ The plugin redirects traffic to the sidecar before init containers run, when the
 started yet. Only traffic from the sidecar's user ID is exempt.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Mapping
 
@@ -37,7 +35,7 @@ def _find_sidecar_user(spec: PodSpec, annotations: Mapping[str, str]) -> int | N
         return None
     try:
         name = json.loads(annotations["sidecar.istio.io/status"])["containers"][0]
-    except (LookupError, TypeError, ValueError, RecursionError):
+    except LookupError, TypeError, ValueError, RecursionError:
         return None
     sidecar = editing.find_named(spec["containers"], name)
     if sidecar is None:

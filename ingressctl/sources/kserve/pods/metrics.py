@@ -1,7 +1,5 @@
 """Set the annotations that tell Prometheus where to scrape a model pod."""
 
-from __future__ import annotations
-
 from ingressctl.api.kserve.config.pod_config import MetricsConfig
 from ingressctl.api.refs import Raw
 from ingressctl.api.switches import Switch

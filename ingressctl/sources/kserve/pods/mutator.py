@@ -1,7 +1,5 @@
 """Complete an InferenceService's pod when it is created, as KServe's pod webhook does."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 import orjson

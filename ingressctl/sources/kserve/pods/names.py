@@ -1,7 +1,5 @@
 """The container names, paths and annotations that KServe's images and tools rely on."""
 
-from __future__ import annotations
-
 from ingressctl.api.kserve import inferenceservices, route_labels
 
 SERVICE_LABEL = route_labels.SERVICE_LABEL

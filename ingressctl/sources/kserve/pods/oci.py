@@ -4,8 +4,6 @@ There are three modes. `native` mounts the image as a volume, `fetch` downloads 
 `modelcar` runs it as a sidecar whose files the server reaches through /proc.
 """
 
-from __future__ import annotations
-
 import posixpath
 import re
 import shlex

@@ -3,8 +3,6 @@
 A Deployment's or Revision's conditions lag behind its pods, and do not show an eviction.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Mapping, Sequence
 from datetime import datetime, timedelta

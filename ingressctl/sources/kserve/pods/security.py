@@ -1,7 +1,5 @@
 """Give injected containers the model server's restrictions, so that Pod Security admits the pod."""
 
-from __future__ import annotations
-
 import copy
 import re
 from typing import Any

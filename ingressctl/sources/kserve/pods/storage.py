@@ -4,8 +4,6 @@ A single `storageUri` is added to each pod at admission. `storageUris` are added
 by the reconciler, and admission adds only their credentials.
 """
 
-from __future__ import annotations
-
 import posixpath
 from collections.abc import Iterable, Sequence
 

@@ -1,7 +1,5 @@
 """Select the ClusterStorageContainer that downloads a URI."""
 
-from __future__ import annotations
-
 from ingressctl.api.formats.messages import masking
 from ingressctl.api.formats.regexes import re2
 from ingressctl.api.refs import Kind, Raw, Ref

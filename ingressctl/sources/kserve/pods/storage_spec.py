@@ -1,7 +1,5 @@
 """Resolve `storage.key`, `storage.path` and `storage.parameters` from the storage Secret."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 import orjson

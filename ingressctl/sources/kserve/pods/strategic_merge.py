@@ -4,8 +4,6 @@ The runtime is the base and the service is the patch. Lists with a merge key are
 concatenated, and other lists are replaced.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Any
 

@@ -10,8 +10,6 @@ plan that is removed in any other state takes the record with it.
 | anything else                  | its verdicts, with the abort's own | the verdicts apply again |
 """
 
-from __future__ import annotations
-
 from ingressctl.api.kserve import rollouts
 from ingressctl.api.kserve.model_records import ModelRecord
 from ingressctl.api.kserve.pins import rollout_pins

@@ -1,7 +1,5 @@
 """Keep a service's record of models up to date, and report a model that serves unaccepted."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from ingressctl.api.kserve.model_records import ModelRecord

@@ -3,8 +3,6 @@
 The controller calls the backends' own Services. A gateway would need tags, keys and a public host.
 """
 
-from __future__ import annotations
-
 from contextlib import suppress
 
 from ingressctl.api.formats.mappings import get_mapping, get_text, list_items

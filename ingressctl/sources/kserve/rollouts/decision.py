@@ -1,7 +1,5 @@
 """Collect the facts about a service's model from which `rollouts.verdicts` decides its state."""
 
-from __future__ import annotations
-
 from ingressctl.api.kserve import inferenceservices
 from ingressctl.api.kserve.rollout_plans import Plan
 from ingressctl.api.kserve.rollouts import Progress

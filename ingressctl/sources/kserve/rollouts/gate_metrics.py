@@ -1,7 +1,5 @@
 """Choose the series for a plan's built-in gates, and report gates that cannot see the canary."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from datetime import UTC, datetime

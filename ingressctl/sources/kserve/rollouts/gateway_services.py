@@ -4,8 +4,6 @@ Only the installation's settings, its ConfigMaps and the network layer's status 
 namespace is guessed, because its owner would supply the counters of every tenant.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from ingressctl.api import dns

@@ -3,8 +3,6 @@
 Between two reconciles, an idle progress keeps the sizes.
 """
 
-from __future__ import annotations
-
 from ingressctl.api.annotations.keys import ABORTED_GENERATION
 from ingressctl.api.kserve.rollout_plans import Surge
 from ingressctl.api.kserve.rollout_sizes import STOPPED, Exchange, Scale, Size

@@ -6,8 +6,6 @@ stored verdicts name their models by them.
 In Knative mode, `@DIGEST` follows once Knative has resolved the image tags.
 """
 
-from __future__ import annotations
-
 import hashlib
 
 import msgspec

@@ -1,7 +1,5 @@
 """Find the set-ups in which a rollout plan cannot move a service's traffic."""
 
-from __future__ import annotations
-
 import re
 
 from ingressctl.api.formats.mappings import get_text

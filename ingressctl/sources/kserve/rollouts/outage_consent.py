@@ -5,8 +5,6 @@ that nobody chose. So only another spec, `attempt` or `skip` allows an outage, a
 one. A revert to the spec that serves anyway allows none.
 """
 
-from __future__ import annotations
-
 import hashlib
 
 import msgspec

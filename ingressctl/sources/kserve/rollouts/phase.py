@@ -3,8 +3,6 @@
 The weight depends only on stored objects, so every replica and every preview computes the same one.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Protocol
 

@@ -1,7 +1,5 @@
 """Apply `sizing` to the pods that an adapter has observed."""
 
-from __future__ import annotations
-
 from datetime import datetime
 
 from ingressctl.api.kserve import rollouts

@@ -3,8 +3,6 @@
 Sidecars, init containers and a LimitRange's defaults are not counted, so there may be less room.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from decimal import Decimal
 from typing import NamedTuple

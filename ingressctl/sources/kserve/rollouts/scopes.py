@@ -1,7 +1,5 @@
 """Read a service as the webhook and the controller need it, without building any of its objects."""
 
-from __future__ import annotations
-
 from ingressctl.api.kserve import rollouts
 from ingressctl.api.kserve.config.configmaps import ConfigError
 from ingressctl.api.kserve.inferenceservices import LEGACY_SUFFIX, FieldTypeError, InferenceService
@@ -19,7 +17,7 @@ def build(obj: Raw, reader: Reader) -> ServiceScope | None:
     try:
         service, config = views.read(obj, reader), configuration.load(reader)
         mode = deployment_modes.resolve(service, config, reader)
-    except (FieldTypeError, ConfigError):
+    except FieldTypeError, ConfigError:
         return None
     # A controller is not told KServe's release, and those before 0.16 still use the old names.
     if legacy := [

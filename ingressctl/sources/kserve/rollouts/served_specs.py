@@ -4,8 +4,6 @@ The history is in `status.annotations`, which KServe keeps. It has only hashes, 
 most recent entry.
 """
 
-from __future__ import annotations
-
 import msgspec
 
 from ingressctl.api.formats.mappings import get_mapping, get_text
@@ -102,7 +100,7 @@ def _read(status: Raw) -> list[ServedSpec]:
     text = get_text(status, "annotations", route_status.SERVED_ANNOTATION)
     try:
         return msgspec.json.decode(text or "[]", type=list[ServedSpec])
-    except (msgspec.DecodeError, RecursionError):
+    except msgspec.DecodeError, RecursionError:
         return []
 
 

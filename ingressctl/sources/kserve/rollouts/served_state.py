@@ -3,8 +3,6 @@
 The stored progress is only as recent as the controller.
 """
 
-from __future__ import annotations
-
 from ingressctl.api.formats.mappings import get_mapping, get_text, list_items
 from ingressctl.api.kserve import rollouts
 from ingressctl.api.kserve.inferenceservices import PREVIOUS_TAG

@@ -4,8 +4,6 @@ In Knative mode, that is a Knative Service. A restore drops the status, so witho
 that was rolled back would get traffic again.
 """
 
-from __future__ import annotations
-
 from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.kserve import model_records, rollouts
 from ingressctl.api.kserve.model_records import ModelRecord

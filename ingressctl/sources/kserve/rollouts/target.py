@@ -1,7 +1,5 @@
 """Select the canary that a rollout plan controls, and override its weight."""
 
-from __future__ import annotations
-
 import hashlib
 
 import msgspec

@@ -4,8 +4,6 @@ Such an edit moves the traffic, as an abort or a promotion does. Until it has mo
 autoscaler has seen it, the service keeps an idle progress, which makes the controller return.
 """
 
-from __future__ import annotations
-
 from ingressctl.api.kserve.inferenceservices import COMPONENTS
 from ingressctl.api.kserve.pins import route_pins
 from ingressctl.api.kserve.rollout_sizes import STOPPED

@@ -1,7 +1,5 @@
 """Read the status of a Deployment or Knative Service, once it is about the desired template."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from ingressctl.api.formats.mappings import get_mapping, get_text

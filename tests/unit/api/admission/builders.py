@@ -1,7 +1,5 @@
 """Object builders and Hypothesis strategies for admission tests."""
 
-from __future__ import annotations
-
 import copy
 from collections.abc import Mapping
 from typing import Any

@@ -1,7 +1,5 @@
 """Defaulting, beyond what the cases recorded from KServe cover."""
 
-from __future__ import annotations
-
 import copy
 from typing import Any
 

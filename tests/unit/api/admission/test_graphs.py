@@ -1,7 +1,5 @@
 """Validation of InferenceGraphs: each error names its field and a remedy."""
 
-from __future__ import annotations
-
 import copy
 from typing import Any
 

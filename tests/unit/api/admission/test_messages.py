@@ -1,7 +1,5 @@
 """Schema errors describe the expected value in plain words."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pydantic

@@ -1,7 +1,5 @@
 """Validation of InferenceServices: each error names its field and a remedy."""
 
-from __future__ import annotations
-
 import copy
 import datetime
 from typing import Any

@@ -1,7 +1,5 @@
 """Graph conditions with unusual paths and documents. The cases cover the common ones."""
 
-from __future__ import annotations
-
 import json
 import os
 import random

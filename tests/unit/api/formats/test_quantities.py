@@ -1,7 +1,5 @@
 """Quantities are formatted as Kubernetes formats them."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

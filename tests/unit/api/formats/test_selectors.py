@@ -1,7 +1,5 @@
 """Label selectors are read as kubectl reads them."""
 
-from __future__ import annotations
-
 import pytest
 
 from ingressctl.api.formats import selectors

@@ -1,7 +1,5 @@
 """config-autoscaler and the autoscaling annotations."""
 
-from __future__ import annotations
-
 import pytest
 
 from ingressctl.api.knative import autoscaler_config, autoscaling

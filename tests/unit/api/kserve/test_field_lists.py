@@ -1,7 +1,5 @@
 """The reconciler's view and admission's full model list the same fields."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import msgspec

@@ -1,7 +1,5 @@
 """The status that the views of services and graphs read."""
 
-from __future__ import annotations
-
 from ingressctl.api.kserve.inferenceservices import sanitize_status
 
 

@@ -1,7 +1,5 @@
 """crds/ matches the models, and an API server would accept it."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from pathlib import Path
 from typing import Any

@@ -1,7 +1,5 @@
 """Statuses of an unexpected shape, which a CRD without a schema can store."""
 
-from __future__ import annotations
-
 from datetime import UTC, datetime
 from typing import Any
 

@@ -1,7 +1,5 @@
 """One odd status harms neither its object nor any other."""
 
-from __future__ import annotations
-
 import copy
 from typing import Any
 

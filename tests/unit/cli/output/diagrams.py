@@ -1,7 +1,5 @@
 """Build and draw small diagrams."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from ingressctl.api.kserve import inferencegraphs

@@ -1,7 +1,5 @@
 """Graph diagrams show every step, terminate on cycles, and escape names."""
 
-from __future__ import annotations
-
 import re
 from typing import Any
 from xml.etree import ElementTree

@@ -1,7 +1,5 @@
 """JSONPath expressions in kubectl's syntax."""
 
-from __future__ import annotations
-
 import pytest
 
 from ingressctl.cli.output import jsonpath

@@ -1,7 +1,5 @@
 """Build the EndpointSlices of a revision."""
 
-from __future__ import annotations
-
 
 def build_slice(family, *endpoints):
     labels = {"kubernetes.io/service-name": "activator-service"}

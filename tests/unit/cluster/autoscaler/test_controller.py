@@ -1,7 +1,5 @@
 """The autoscaler inside a controller, from an activator's report to the Deployment."""
 
-from __future__ import annotations
-
 import pytest
 
 from ingressctl.extensions.serving.activator.stats_stream import Report, Stat

@@ -1,7 +1,5 @@
 """One revision's scaler, with a clock that the test advances."""
 
-from __future__ import annotations
-
 import pytest
 
 from ingressctl.api.knative.autoscaler_config import AutoscalerConfig

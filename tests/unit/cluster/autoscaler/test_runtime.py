@@ -1,7 +1,5 @@
 """The running autoscaler, with an activator and a queue-proxy on loopback."""
 
-from __future__ import annotations
-
 import asyncio
 from unittest.mock import Mock
 

@@ -1,7 +1,5 @@
 """Scraping queue-proxies."""
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 import errno

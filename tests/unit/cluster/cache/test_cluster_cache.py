@@ -1,7 +1,5 @@
 """The cluster cache: enqueuing dependents, stale events and incomplete data."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """Informers recover from every list and watch failure."""
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 from collections import Counter

@@ -1,7 +1,5 @@
 """Create client certificates for kubeconfigs."""
 
-from __future__ import annotations
-
 from datetime import UTC, datetime, timedelta
 from pathlib import Path
 

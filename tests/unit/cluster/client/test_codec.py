@@ -1,7 +1,5 @@
 """An undecodable object does not hide the others."""
 
-from __future__ import annotations
-
 import orjson
 import pytest
 

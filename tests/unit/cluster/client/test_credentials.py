@@ -1,7 +1,5 @@
 """Authentication by exec plug-in and client certificate, including rotation."""
 
-from __future__ import annotations
-
 import asyncio
 import json
 import ssl

@@ -1,7 +1,5 @@
 """REST client: timeouts, truncated and error responses, and stale credentials."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Awaitable, Callable
 from datetime import timedelta

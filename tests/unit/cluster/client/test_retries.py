@@ -1,7 +1,5 @@
 """Which refusals of the API server are retried, how often, and for how long."""
 
-from __future__ import annotations
-
 import asyncio
 import time
 

@@ -1,7 +1,5 @@
 """Gateways are probed until they serve a route, and the owner is then requeued."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import AsyncIterator
 

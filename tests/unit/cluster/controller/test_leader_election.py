@@ -1,7 +1,5 @@
 """Leader election: takeover after a crash, release on shutdown and timely expiry."""
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 import time

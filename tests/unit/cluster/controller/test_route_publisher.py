@@ -1,7 +1,5 @@
 """The route publisher does nothing without a sink."""
 
-from __future__ import annotations
-
 import asyncio
 
 import pytest

@@ -1,7 +1,5 @@
 """The delay of status updates during bulk work."""
 
-from __future__ import annotations
-
 from ingressctl.api.refs import Ref
 from ingressctl.cluster.controller.status_delay import (
     MAX_SECONDS,

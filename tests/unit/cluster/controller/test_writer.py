@@ -1,7 +1,5 @@
 """Concurrency limits for bulk and interactive writes."""
 
-from __future__ import annotations
-
 import asyncio
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Issuing, renewing and rotating the xDS certificates."""
 
-from __future__ import annotations
-
 import base64
 from collections.abc import Mapping
 from datetime import UTC, datetime, timedelta

@@ -1,7 +1,5 @@
 """Deduplication and format of Events."""
 
-from __future__ import annotations
-
 import asyncio
 
 import pytest

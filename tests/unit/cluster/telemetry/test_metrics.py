@@ -1,7 +1,5 @@
 """Metrics have controller-runtime's names and are kept up to date."""
 
-from __future__ import annotations
-
 import asyncio
 import json
 import logging

@@ -1,7 +1,5 @@
 """Parsing of `--compat`."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 

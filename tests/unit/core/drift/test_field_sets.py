@@ -1,7 +1,5 @@
 """Find the fields that a manager owns beyond the desired ones, from `fieldsV1`."""
 
-from __future__ import annotations
-
 import orjson
 import pytest
 

@@ -1,7 +1,5 @@
 """Field ownership is the same when read from `managedFields` and from its digest."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from ingressctl.core.drift import managed_fields

@@ -1,7 +1,5 @@
 """Comparison of a stored pod spec with the desired one."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

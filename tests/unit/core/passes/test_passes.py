@@ -1,7 +1,5 @@
 """Host ownership and forwarded hosts, which involve more than one service."""
 
-from __future__ import annotations
-
 from datetime import UTC, datetime
 from typing import Any
 

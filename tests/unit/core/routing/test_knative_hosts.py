@@ -1,7 +1,5 @@
 """Host names of Knative Routes."""
 
-from __future__ import annotations
-
 import pytest
 
 from ingressctl.api.kserve.config.configmaps import ConfigError

@@ -1,7 +1,5 @@
 """Which stored objects are decoded, and for how long."""
 
-from __future__ import annotations
-
 from ingressctl.api.refs import Ref
 from ingressctl.core.store import serialization
 from ingressctl.core.store.object_store import LazyObjectMap

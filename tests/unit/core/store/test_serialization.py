@@ -1,7 +1,5 @@
 """Serializing an object from its JSON text keeps the same fields as decoding it first."""
 
-from __future__ import annotations
-
 import copy
 import json
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """The activator's gRPC server, with a client that controls every HTTP/2 frame."""
 
-from __future__ import annotations
-
 import asyncio
 import shutil
 

@@ -1,7 +1,5 @@
 """Requests that Envoy returns to the activator because their pod refused the connection."""
 
-from __future__ import annotations
-
 import asyncio
 
 from envoy.service.ext_proc.v3.external_processor_pb2 import ProcessingRequest, ProcessingResponse

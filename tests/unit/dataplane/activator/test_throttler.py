@@ -1,7 +1,5 @@
 """The activator's queue."""
 
-from __future__ import annotations
-
 import asyncio
 
 from ingressctl.dataplane.activator.throttler import Throttler

@@ -1,7 +1,5 @@
 """Send requests with the router's HTTP client."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager

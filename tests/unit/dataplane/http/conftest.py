@@ -1,7 +1,5 @@
 """Run each test on both event loops that the router supports: uvloop and asyncio."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Callable, Mapping
 

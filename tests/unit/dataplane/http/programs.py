@@ -1,7 +1,5 @@
 """Run `ingressctl router` as a subprocess, with a stub model server."""
 
-from __future__ import annotations
-
 import asyncio
 import json
 import os
@@ -111,7 +109,7 @@ async def wait_until_ready(program: RouterProcess) -> None:
             try:
                 if (await program.get(b"/readyz"))[0] == 200:
                     return
-            except (ConnectionError, asyncio.IncompleteReadError):
+            except ConnectionError, asyncio.IncompleteReadError:
                 await asyncio.sleep(0.05)
     raise AssertionError((await program.end())[2].decode())
 

@@ -1,7 +1,5 @@
 """Raw clients and scripted servers for testing the router's HTTP layer."""
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 import socket
@@ -127,7 +125,7 @@ async def serve_script(script: Script) -> AsyncIterator[Target]:
         tasks.add(task)
         try:
             await script(reader, writer)
-        except (ConnectionError, asyncio.IncompleteReadError, asyncio.CancelledError):
+        except ConnectionError, asyncio.IncompleteReadError, asyncio.CancelledError:
             pass
         finally:
             writer.close()

@@ -1,7 +1,5 @@
 """Queued request bodies stay within a memory budget, and paused clients are served in turn."""
 
-from __future__ import annotations
-
 import asyncio
 
 from ingressctl.dataplane.http.interfaces import Request, Response

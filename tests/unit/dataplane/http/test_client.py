@@ -1,7 +1,5 @@
 """The HTTP client on real sockets: pooling, bodies, streams, failures and cancellation."""
 
-from __future__ import annotations
-
 import asyncio
 import socket
 from typing import cast

@@ -1,7 +1,5 @@
 """Connection setup with TLS, a mesh sidecar, and names with several addresses."""
 
-from __future__ import annotations
-
 import asyncio
 import datetime
 import ipaddress
@@ -76,7 +74,7 @@ async def answering(certificate: Path | None = None) -> AsyncIterator[Target]:
             while True:
                 await read_request(reader)
                 writer.write(encode_response(b"plain" if context is None else b"encrypted"))
-        except (asyncio.IncompleteReadError, ConnectionError):
+        except asyncio.IncompleteReadError, ConnectionError:
             pass
         finally:
             writer.close()

@@ -1,7 +1,5 @@
 """The graph file is reloaded for the life of the process, without blocking requests."""
 
-from __future__ import annotations
-
 import asyncio
 import json
 import logging

@@ -1,7 +1,5 @@
 """HTTP/2 cleartext: many calls on one connection, flow control, refusals."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import AsyncIterator, Callable
 from contextlib import asynccontextmanager

@@ -1,7 +1,5 @@
 """Which requests the server accepts and rejects."""
 
-from __future__ import annotations
-
 import pytest
 
 from ingressctl.dataplane.http.head_cache import HeadCache

@@ -1,7 +1,5 @@
 """The order of queued requests, and the adaptive concurrency limit."""
 
-from __future__ import annotations
-
 from ingressctl.dataplane.http.server.request_queue import (
     BODY_BUDGET_BYTES,
     BUDGET_TICKS,

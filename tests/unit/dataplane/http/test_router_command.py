@@ -1,7 +1,5 @@
 """`ingressctl router` as a process: startup, reloads, workers and shutdown."""
 
-from __future__ import annotations
-
 import asyncio
 import json
 import os

@@ -1,7 +1,5 @@
 """The HTTP server on real sockets: ordering, limits, disconnects, streams and shutdown."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import AsyncIterator
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Targets of URLs: admission and the router agree on which of them can be called."""
 
-from __future__ import annotations
-
 import pytest
 from hypothesis import given
 from hypothesis import strategies as st

@@ -1,7 +1,5 @@
 """A fake upstream client that returns scripted responses and records calls."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import AsyncIterator, Callable
 from typing import Any, NamedTuple

@@ -1,7 +1,5 @@
 """Graph execution, beyond what the graph-router cases cover."""
 
-from __future__ import annotations
-
 import asyncio
 import base64
 import gzip

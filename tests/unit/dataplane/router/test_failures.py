@@ -3,8 +3,6 @@
 The failing step is wrapped in up to two nodes, and a model reads the outer node's response.
 """
 
-from __future__ import annotations
-
 from itertools import product
 from typing import Any
 

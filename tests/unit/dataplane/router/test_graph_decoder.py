@@ -1,7 +1,5 @@
 """An invalid graph's error names the file, the line and the format."""
 
-from __future__ import annotations
-
 import pytest
 
 from ingressctl.core.compat.differences import BETTER

@@ -1,7 +1,5 @@
 """Any invalid or unreadable graph file is rejected with a one-sentence error."""
 
-from __future__ import annotations
-
 import os
 from pathlib import Path
 

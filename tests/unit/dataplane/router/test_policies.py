@@ -1,7 +1,5 @@
 """Retries, fallbacks and concurrency limits of a step."""
 
-from __future__ import annotations
-
 import asyncio
 from typing import Any
 

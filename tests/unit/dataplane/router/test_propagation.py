@@ -1,7 +1,5 @@
 """Propagation of headers and trace context to steps."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

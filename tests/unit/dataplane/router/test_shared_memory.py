@@ -1,7 +1,5 @@
 """Workers share the last accepted graph, even if one dies while it writes."""
 
-from __future__ import annotations
-
 from ingressctl.dataplane.router.runtime import graph_loader
 from ingressctl.dataplane.router.runtime.shared_memory import SharedState
 

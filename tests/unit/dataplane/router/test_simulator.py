@@ -1,7 +1,5 @@
 """The graph simulation runs the router's own engine against stubs."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from types import MappingProxyType
 from typing import Any

@@ -1,7 +1,5 @@
 """The autoscaler over simulated time."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

@@ -1,7 +1,5 @@
 """The in-cluster collector and decider over simulated time."""
 
-from __future__ import annotations
-
 import random
 
 import pytest

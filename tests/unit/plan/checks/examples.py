@@ -1,7 +1,5 @@
 """For each finding code, objects that trigger it and similar objects that do not."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from ingressctl.api.refs import INGRESS_CLASS_ANNOTATION

@@ -1,7 +1,5 @@
 """Run the checks on a set of objects."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from datetime import UTC, datetime
 

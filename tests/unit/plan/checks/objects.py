@@ -1,7 +1,5 @@
 """Object builders for the tests of findings."""
 
-from __future__ import annotations
-
 import json
 from typing import Any
 

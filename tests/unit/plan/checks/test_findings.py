@@ -1,7 +1,5 @@
 """Each finding is reported for its example, and not for a similar valid input."""
 
-from __future__ import annotations
-
 import pytest
 
 from ingressctl.core import findings as table

@@ -1,7 +1,5 @@
 """Build ownership chains of stored objects, with uids and statuses."""
 
-from __future__ import annotations
-
 from typing import Any
 
 CREATED = "2026-05-01T12:00:00Z"

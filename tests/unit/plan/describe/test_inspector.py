@@ -1,7 +1,5 @@
 """`describe` finds an object's ownership chain and the root cause of a failure."""
 
-from __future__ import annotations
-
 from datetime import UTC, datetime
 from typing import Any
 

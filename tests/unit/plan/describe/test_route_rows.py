@@ -1,7 +1,5 @@
 """Tables of routes and of kinds."""
 
-from __future__ import annotations
-
 from datetime import UTC, datetime
 from typing import Any
 

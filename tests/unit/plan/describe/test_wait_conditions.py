@@ -1,7 +1,5 @@
 """Which conditions make `wait` exit early."""
 
-from __future__ import annotations
-
 from datetime import UTC, datetime
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Evaluation of Istio's AuthorizationPolicies along a request's path."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """Resolution of the graphs that a request reaches, and of their steps' URLs."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """Hints for a request that matches no route."""
 
-from __future__ import annotations
-
 from datetime import UTC, datetime
 
 import pytest

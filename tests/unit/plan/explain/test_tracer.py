@@ -1,7 +1,5 @@
 """Request tracing: attempts, hops, weights, timeouts, findings and output formats."""
 
-from __future__ import annotations
-
 import json
 from datetime import UTC, datetime
 from typing import Any

@@ -1,7 +1,5 @@
 """The objects of an installed release."""
 
-from __future__ import annotations
-
 from ingressctl.plan.installation import controllers
 
 MODEL = {

@@ -1,7 +1,5 @@
 """`check` reports the ways in which an installation can be incomplete."""
 
-from __future__ import annotations
-
 import json
 from dataclasses import replace
 from datetime import UTC, datetime

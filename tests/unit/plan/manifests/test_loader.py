@@ -1,7 +1,5 @@
 """Manifests are parsed as Kubernetes tools parse them, and every error has a line number."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """In-place edits change only the text of the values that differ."""
 
-from __future__ import annotations
-
 import json
 
 import pytest

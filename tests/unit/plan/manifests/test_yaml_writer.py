@@ -1,7 +1,5 @@
 """Any value survives being written as YAML and read back."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

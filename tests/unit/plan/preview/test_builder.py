@@ -1,7 +1,5 @@
 """A preview of files against a baseline: what changes, and why."""
 
-from __future__ import annotations
-
 import json
 import random
 from datetime import UTC, datetime

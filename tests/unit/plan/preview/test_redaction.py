@@ -1,7 +1,5 @@
 """Output shows that a Secret's value changes, but never the value."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from ingressctl.api.refs import Raw, ref_of

@@ -3,8 +3,6 @@
 Only objects persist between passes, so each pass acts like a restarted controller.
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 from ingressctl.api.refs import Raw, Ref, ref_of

@@ -1,7 +1,5 @@
 """The traffic split while Standard-mode canaries are added, fail and are removed."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 
 import pytest

@@ -1,7 +1,5 @@
 """An InferenceService and an InferenceGraph with the same name in Knative mode."""
 
-from __future__ import annotations
-
 from datetime import UTC, datetime
 from typing import Any
 

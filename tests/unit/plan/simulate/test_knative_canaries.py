@@ -1,7 +1,5 @@
 """A canary of a running Knative-mode service: its weights, revisions and findings."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from datetime import UTC, datetime
 from typing import Any

@@ -1,7 +1,5 @@
 """Two services that generate an object of the same name."""
 
-from __future__ import annotations
-
 from datetime import UTC, datetime
 from typing import Any
 

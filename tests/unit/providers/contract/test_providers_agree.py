@@ -4,8 +4,6 @@ A provider must report a finding for each rule that it cannot express. Without o
 weights, Host, path and headers must equal those of Istio's VirtualServices.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from datetime import UTC, datetime
 from typing import Any

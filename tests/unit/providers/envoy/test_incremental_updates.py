@@ -1,7 +1,5 @@
 """The envoy provider regenerates only the resources that a change affects."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from ingressctl.api.refs import Raw, Ref, ref_of

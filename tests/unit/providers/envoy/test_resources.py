@@ -1,7 +1,5 @@
 """Routes to xDS resources, without an Envoy."""
 
-from __future__ import annotations
-
 import random
 from typing import Any
 

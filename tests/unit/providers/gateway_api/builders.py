@@ -1,7 +1,5 @@
 """Build Gateways, HTTPRoutes and Services."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from ingressctl.api.refs import Raw

@@ -1,7 +1,5 @@
 """HTTPRoutes as their Gateways attach and evaluate them."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

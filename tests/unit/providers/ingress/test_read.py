@@ -1,7 +1,5 @@
 """Ingresses as their controller evaluates them."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """CORS and HTTPS redirects in VirtualServices, and how they are read back."""
 
-from __future__ import annotations
-
 import pytest
 
 from ingressctl.api.records import replace

@@ -1,7 +1,5 @@
 """Generated and user-written VirtualServices are evaluated as Istio evaluates them."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """Untrusted templates cannot read files, run forever or exhaust memory."""
 
-from __future__ import annotations
-
 import pytest
 
 from ingressctl.providers.template import sandbox

@@ -1,7 +1,5 @@
 """The bundled template providers express each route, or report what they cannot."""
 
-from __future__ import annotations
-
 import pytest
 
 from ingressctl.api.records import replace

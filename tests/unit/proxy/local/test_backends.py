@@ -1,7 +1,5 @@
 """Parsing --backend and resolving route targets."""
 
-from __future__ import annotations
-
 import pytest
 
 from ingressctl.core.model import External, Service

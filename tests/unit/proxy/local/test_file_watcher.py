@@ -1,7 +1,5 @@
 """Detecting file changes."""
 
-from __future__ import annotations
-
 import asyncio
 import os
 from pathlib import Path

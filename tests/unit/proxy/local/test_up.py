@@ -1,7 +1,5 @@
 """`up` reports the features that the configured provider would lose."""
 
-from __future__ import annotations
-
 import json
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Play Envoy's side of an xDS session."""
 
-from __future__ import annotations
-
 from envoy.service.discovery.v3 import discovery_pb2
 
 from ingressctl.providers.envoy import names

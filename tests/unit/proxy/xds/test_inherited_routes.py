@@ -1,7 +1,5 @@
 """Route tables that Envoys keep across a controller restart."""
 
-from __future__ import annotations
-
 from ingressctl.api.refs import Ref
 from ingressctl.core.model import External, Service
 from ingressctl.core.results.outcome import PrunePolicy

@@ -1,7 +1,5 @@
 """Tracking acknowledgements by the Envoys of other replicas."""
 
-from __future__ import annotations
-
 import pytest
 
 from ingressctl.core.model import Service

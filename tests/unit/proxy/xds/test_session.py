@@ -1,7 +1,5 @@
 """Delta xDS sessions: make-before-break ordering and NACKs."""
 
-from __future__ import annotations
-
 from ingressctl.providers.envoy import names
 from ingressctl.proxy.xds.resource_store import Nack, ResourceStore
 from ingressctl.proxy.xds.session import BATCH_SIZE, DeltaSession

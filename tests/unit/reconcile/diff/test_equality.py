@@ -1,7 +1,5 @@
 """KServe's loose comparison of HTTPRoutes."""
 
-from __future__ import annotations
-
 from ingressctl.api.refs import Raw
 from ingressctl.reconcile.diff import equality
 

@@ -1,7 +1,5 @@
 """Externally managed weights are left as they are stored."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """An invalid configuration does not replace the last valid one."""
 
-from __future__ import annotations
-
 import json
 
 import pytest

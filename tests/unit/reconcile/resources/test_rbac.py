@@ -1,7 +1,5 @@
 """The RBAC rules grant exactly what reconciles read and write."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from datetime import UTC, datetime
 from functools import cache

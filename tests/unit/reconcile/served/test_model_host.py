@@ -1,7 +1,5 @@
 """Which object publishes which model, from one reconcile to the next."""
 
-from __future__ import annotations
-
 import json
 from datetime import UTC, datetime
 

@@ -1,7 +1,5 @@
 """Build reconcile results by hand, and plan their writes."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from datetime import UTC, datetime
 from typing import Any

@@ -1,7 +1,5 @@
 """When hosts or backends change, the old ones serve until the new ones do."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

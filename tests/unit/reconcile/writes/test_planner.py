@@ -1,7 +1,5 @@
 """The order of a reconcile's writes, and which of them are deferred."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 from typing import Any
 

@@ -1,7 +1,5 @@
 """The first Ready waits for the gateway's confirmation, or else for the settle time."""
 
-from __future__ import annotations
-
 import json
 from datetime import UTC, datetime
 from typing import Any

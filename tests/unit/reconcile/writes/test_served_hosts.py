@@ -1,7 +1,5 @@
 """The hosts at which an object may have been served: those that it reports or claims."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

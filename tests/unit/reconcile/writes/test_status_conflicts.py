@@ -1,7 +1,5 @@
 """Detection of another controller that keeps reverting a status."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from ingressctl.api.refs import ref_of

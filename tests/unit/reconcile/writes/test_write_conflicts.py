@@ -1,7 +1,5 @@
 """Detection of another controller that keeps reverting an object."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from ingressctl.api.records import replace

@@ -1,7 +1,5 @@
 """The traffic table of a Knative Service as a Route."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from ingressctl.api.refs import Raw, Ref

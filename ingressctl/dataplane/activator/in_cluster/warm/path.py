@@ -1,7 +1,5 @@
 """Connect the warm path to the activator's reports, metrics, probes and memory budget."""
 
-from __future__ import annotations
-
 import asyncio
 import math
 import time

@@ -1,7 +1,5 @@
 """Decide which revisions Envoy serves by itself."""
 
-from __future__ import annotations
-
 import ipaddress
 import re
 import time

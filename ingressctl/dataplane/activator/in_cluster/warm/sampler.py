@@ -1,7 +1,5 @@
 """Read the counters of warm requests from Envoy."""
 
-from __future__ import annotations
-
 import asyncio
 import time
 from collections.abc import Callable, Mapping

@@ -5,8 +5,6 @@ Envoy's own queue cannot replace the throttler's. Each worker has one for each p
 their order and never reach a pod that joins later, and its limit counts only connections.
 """
 
-from __future__ import annotations
-
 import asyncio
 import math
 import time

@@ -1,7 +1,5 @@
 """Serve incremental xDS to the one Envoy beside the activator."""
 
-from __future__ import annotations
-
 import asyncio
 import itertools
 import logging

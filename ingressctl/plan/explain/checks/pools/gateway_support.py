@@ -4,8 +4,6 @@ Several implementations need an extension or a flag that files rarely show. A cl
 therefore believed first, and an unknown implementation is assumed to serve pools.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from ingressctl.api.formats.mappings import get_list, get_mapping

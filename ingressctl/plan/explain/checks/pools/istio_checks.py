@@ -4,8 +4,6 @@ istiod keeps one picker for each rule name of a listener's hostname. Istio 1.32 
 backend its own. Without istiod in the input, the older behavior is assumed.
 """
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict
 from collections.abc import Container, Iterator

@@ -1,7 +1,5 @@
 """Check that each pool has an endpoint picker of its own, which the gateway can reach."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 
 from ingressctl.api.inference_pools import Pool

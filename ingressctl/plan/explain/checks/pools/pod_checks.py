@@ -1,7 +1,5 @@
 """Check that a pool selects pods, and a port on which they listen."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from ingressctl.api import inference_pools

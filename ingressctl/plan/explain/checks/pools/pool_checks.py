@@ -1,7 +1,5 @@
 """Run the checks of all InferencePools that a route uses."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import TYPE_CHECKING
 

@@ -1,7 +1,5 @@
 """List the HTTPRoutes that send requests to InferencePools, with their Gateways."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """Check for ways around a service's authentication."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from itertools import islice
 from typing import TYPE_CHECKING

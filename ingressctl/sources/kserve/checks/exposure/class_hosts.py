@@ -1,7 +1,5 @@
 """Report where Knative's single ingress class limits a move between two providers."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import suppress
 

@@ -1,7 +1,5 @@
 """Check that the published URLs agree with the redirect to HTTPS."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from ingressctl.core.results.outcome import Finding

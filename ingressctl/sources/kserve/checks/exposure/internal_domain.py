@@ -4,8 +4,6 @@ Since Knative 1.8, the domain is cluster-internal unless config-domain sets anot
 status is used if there is one; otherwise it is computed from the ConfigMap.
 """
 
-from __future__ import annotations
-
 from ingressctl.api.formats.mappings import get_text
 from ingressctl.api.kserve.config import configmaps
 from ingressctl.api.kserve.inferenceservices import (
@@ -44,6 +42,6 @@ def _predict_url(service: InferenceService, reader: Reader) -> str:
     """Return the URL that Knative will assign, or "" if it cannot be computed."""
     try:
         host = component_hosts.render_knative_host(service, service.entry, reader)
-    except (naming.InvalidNameError, configmaps.ConfigError):
+    except naming.InvalidNameError, configmaps.ConfigError:
         return ""
     return f"http://{host}"

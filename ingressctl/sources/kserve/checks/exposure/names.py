@@ -1,7 +1,5 @@
 """Check for invalid or colliding names and hosts, and mismatched URL schemes."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from itertools import combinations
 from urllib.parse import urlsplit

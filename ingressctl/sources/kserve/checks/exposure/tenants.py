@@ -1,7 +1,5 @@
 """Check for annotations that a tenant policy keeps off the routes."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from ingressctl.api.kserve.config import configmaps

@@ -1,7 +1,5 @@
 """Check for services and graphs that were meant to be private but are exposed publicly."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from contextlib import suppress
 from typing import TYPE_CHECKING
@@ -59,7 +57,7 @@ def check_service(obj: Raw, reader: Reader) -> Iterator[Finding]:
     try:
         service = views.get_view(obj, reader.snapshot)
         mode = deployment_modes.resolve(service, configuration.load(reader), reader)
-    except (FieldTypeError, configmaps.ConfigError):
+    except FieldTypeError, configmaps.ConfigError:
         return  # reported by the reconciler
     yield from access.check_ignored_annotations(obj, reader)
     if mode:
@@ -71,7 +69,7 @@ def check_graph(obj: Raw, reader: Reader) -> Iterator[Finding]:
     try:
         graph = view.get_view(obj, reader.snapshot)
         mode = resolve_mode(graph, configuration.load(reader), reader)
-    except (FieldTypeError, configmaps.ConfigError):
+    except FieldTypeError, configmaps.ConfigError:
         return  # reported by the reconciler
     yield from access.check_ignored_annotations(obj, reader)
     if open_host := privacy.find_open_host(obj, reader):

@@ -1,7 +1,5 @@
 """Check ConfigMaps for settings that are invalid, unknown or left in `_example`."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

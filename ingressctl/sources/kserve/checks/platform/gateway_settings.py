@@ -1,7 +1,5 @@
 """Check KServe's gateway and ingress class settings."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from functools import partial
 

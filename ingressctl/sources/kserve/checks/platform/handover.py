@@ -1,7 +1,5 @@
 """Check the settings with which KServe hands its routes to ingressctl."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from ingressctl.api.kserve import inferencegraphs, inferenceservices

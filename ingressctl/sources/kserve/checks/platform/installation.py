@@ -1,7 +1,5 @@
 """Check that a cluster has the configuration, gateway, runtimes and webhook that services need."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from ingressctl.api.kserve import kserve_controller

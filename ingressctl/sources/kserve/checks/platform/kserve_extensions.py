@@ -1,7 +1,5 @@
 """Check for settings that have no effect on a cluster without ingressctl's controller."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from ingressctl.api.annotations import keys, registry

@@ -3,8 +3,6 @@
 The reconcilers report an object's own fields; see `common.release_gaps`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import suppress
 

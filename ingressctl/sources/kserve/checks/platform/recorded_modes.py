@@ -1,7 +1,5 @@
 """Check that KServe can still update a service, given the mode that its status records."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from ingressctl.api.admission import modes, updates

@@ -1,7 +1,5 @@
 """Check for objects and settings that stop working when ingressctl replaces KServe."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from ingressctl.api.formats.messages import spelling

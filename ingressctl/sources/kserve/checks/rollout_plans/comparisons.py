@@ -1,7 +1,5 @@
 """Check that the comparison in a rollout plan has requests, and a port to send them to."""
 
-from __future__ import annotations
-
 import base64
 from collections.abc import Iterator
 

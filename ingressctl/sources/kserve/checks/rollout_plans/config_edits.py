@@ -4,8 +4,6 @@ A model is identified by the names of such objects. New content starts no rollou
 stable version too.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from ingressctl.api import pod_references

@@ -1,7 +1,5 @@
 """Report built-in rollout gates that would count a failed gRPC call as a success."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from ingressctl.api.formats.mappings import list_items

@@ -1,7 +1,5 @@
 """Report what keeps a rollout plan from running, or undermines it from outside."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 
 from ingressctl.api.kserve import rollouts

@@ -1,7 +1,5 @@
 """Report a rollout that leaves clients without the model of the spec."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from datetime import datetime, timedelta
 

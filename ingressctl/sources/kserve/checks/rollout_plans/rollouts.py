@@ -1,7 +1,5 @@
 """Report rolled-back models, and the plans that cannot run."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from typing import TYPE_CHECKING
 

@@ -1,7 +1,5 @@
 """Report services whose latest revision is held back for a rollout plan that nothing runs."""
 
-from __future__ import annotations
-
 import json
 import shlex
 from collections.abc import Iterator

@@ -4,8 +4,6 @@ In Knative mode the split lives in the Knative Service's `spec.traffic` and the 
 change, so changes to the split are reported as findings.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 
 from ingressctl.api.formats.mappings import get_mapping

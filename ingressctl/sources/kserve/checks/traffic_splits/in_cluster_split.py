@@ -1,7 +1,5 @@
 """Check for in-cluster traffic that bypasses the canary split."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from ingressctl.api.kserve.config import configmaps

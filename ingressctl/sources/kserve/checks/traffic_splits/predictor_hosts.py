@@ -3,8 +3,6 @@
 KServe keeps such an argument, and only adds its own if there is none.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from urllib.parse import urlsplit
 

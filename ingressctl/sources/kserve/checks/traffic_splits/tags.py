@@ -1,7 +1,5 @@
 """Check that the tag header reaches a predictor's canary through a transformer or a graph."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import suppress
 

@@ -3,8 +3,6 @@
 Only arguments and declared ports count as evidence, because an image can listen anywhere.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from itertools import combinations

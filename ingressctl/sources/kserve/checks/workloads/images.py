@@ -4,8 +4,6 @@ KServe admits a container without one, but the API server rejects the generated 
 In Knative mode, `plan.checks.knative_rejections` reports the same mistake.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from ingressctl.api.refs import Raw

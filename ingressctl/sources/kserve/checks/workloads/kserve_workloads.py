@@ -1,7 +1,5 @@
 """Check for workloads that KServe leaves behind or fails to update."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import TYPE_CHECKING
 

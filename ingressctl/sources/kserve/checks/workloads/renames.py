@@ -1,7 +1,5 @@
 """Check for objects and routes left over after a component was renamed."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Any

@@ -1,7 +1,5 @@
 """Check for scaling settings that the deployment mode or the autoscaler class ignores."""
 
-from __future__ import annotations
-
 from collections.abc import Container, Iterator, Mapping
 from typing import NamedTuple
 

@@ -3,8 +3,6 @@
 Knative rejects a revision whose timeout exceeds `max-revision-timeout-seconds` in config-defaults.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from ingressctl.api.knative import serving_config

@@ -5,8 +5,6 @@ as its client. So a policy that tells clients apart rules the alias out, and so 
 effect is unknown.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from itertools import product
 from typing import NamedTuple

@@ -3,8 +3,6 @@
 Only a running controller waits. A preview shows the state in which the waits end.
 """
 
-from __future__ import annotations
-
 from datetime import datetime
 
 from ingressctl.api.formats.timestamps import parse_timestamp

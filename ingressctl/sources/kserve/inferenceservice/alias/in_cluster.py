@@ -9,8 +9,6 @@ A caller whose proxy applies a mesh's routes does not have to move. Where the na
 proxies, the predictor's own Service therefore gets a weighted route too.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from ingressctl.api import calls, containers

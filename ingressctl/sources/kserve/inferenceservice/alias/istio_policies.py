@@ -3,8 +3,6 @@
 Only hosts and ports are evaluated. Any other condition may match, and so counts as a restriction.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Iterator, Sequence
 from typing import NamedTuple
 

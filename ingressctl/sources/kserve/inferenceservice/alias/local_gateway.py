@@ -5,8 +5,6 @@ nothing. The gateway counts only if its objects exist, it is private, and it adm
 Files may lack those objects, and are then taken at their word.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from functools import partial
 

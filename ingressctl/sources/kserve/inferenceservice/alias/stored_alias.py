@@ -1,7 +1,5 @@
 """Read what the cluster stores of a service's alias."""
 
-from __future__ import annotations
-
 from typing import get_args
 
 from ingressctl.api.formats.mappings import get_text

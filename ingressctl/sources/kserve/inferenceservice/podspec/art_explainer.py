@@ -1,7 +1,5 @@
 """Build the container of an ART (Adversarial Robustness Toolbox) explainer."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

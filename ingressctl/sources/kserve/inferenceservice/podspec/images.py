@@ -1,7 +1,5 @@
 """Resolve the image tag of a model server."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

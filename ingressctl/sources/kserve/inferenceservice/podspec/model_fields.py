@@ -4,8 +4,6 @@ Only the fields that are known not to matter are listed, so an unknown field mak
 Clusters store hashes of the result, so changing it restarts the rollouts that use such a field.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from typing import Any

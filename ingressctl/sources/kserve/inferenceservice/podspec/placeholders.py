@@ -4,8 +4,6 @@ KServe renders the container's JSON as a single template, which breaks placehold
 quotes. A compatibility switch renders each string separately.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Iterator, Mapping

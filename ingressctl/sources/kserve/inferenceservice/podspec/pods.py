@@ -1,7 +1,5 @@
 """A component's pod, and helpers for working with its containers."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from types import MappingProxyType
 from typing import Any

@@ -4,8 +4,6 @@ A custom predictor has no runtime. Every other predictor is treated as a `model`
 framework fields that admission has not converted.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

@@ -5,8 +5,6 @@ runtimes ahead of cluster ones. Parsed runtimes and rankings are cached per snap
 all services.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from contextlib import suppress
 from dataclasses import dataclass

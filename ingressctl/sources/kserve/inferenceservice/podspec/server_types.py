@@ -3,8 +3,6 @@
 As in KServe, the labels are added to every route but not to the stored InferenceService.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

@@ -4,8 +4,6 @@ A URI needs a built-in scheme or a ClusterStorageContainer that supports it.
 ClusterStorageContainers are listed only for other schemes, which are rare.
 """
 
-from __future__ import annotations
-
 import re
 
 from ingressctl.api.formats.messages import masking

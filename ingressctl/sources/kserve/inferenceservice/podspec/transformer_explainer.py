@@ -3,8 +3,6 @@
 They use no serving runtime and get KServe's default arguments, including the predictor's host.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from ingressctl.api.containers import has_argument

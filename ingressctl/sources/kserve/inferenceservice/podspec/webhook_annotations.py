@@ -4,8 +4,6 @@ They describe model storage, the logger, the batcher and the agent. They are set
 webhook is installed, and changing one creates a new revision.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Mapping
 from typing import Any

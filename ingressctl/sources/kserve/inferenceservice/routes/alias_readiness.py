@@ -1,7 +1,5 @@
 """Build the probe of a service's alias, and judge whether its callers are answered."""
 
-from __future__ import annotations
-
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Ref
 from ingressctl.core import naming

@@ -1,7 +1,5 @@
 """Compute the traffic weights of the stable predictor and canaries in Standard mode."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from ingressctl.api.kserve.inferenceservices import STABLE_TAG, Canary

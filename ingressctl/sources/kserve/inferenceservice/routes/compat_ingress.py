@@ -4,8 +4,6 @@ KServe routes the transformer's host to the predictor, and gives an explainer th
 host. This module is used only when the switch that fixes both is off.
 """
 
-from __future__ import annotations
-
 from ingressctl.api.records import replace
 from ingressctl.core.model import Route
 from ingressctl.sources.kserve.inferenceservice.reconcile_state import RoutingContext

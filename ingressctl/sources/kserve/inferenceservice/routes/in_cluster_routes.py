@@ -1,7 +1,5 @@
 """Build the routes that give in-cluster callers the predictor's canary split."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from ingressctl.api.kserve import rollouts

@@ -4,8 +4,6 @@
 the `Selection`.
 """
 
-from __future__ import annotations
-
 from contextlib import suppress
 from typing import NamedTuple
 

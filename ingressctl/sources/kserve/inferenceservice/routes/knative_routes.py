@@ -5,8 +5,6 @@ Knative's route for that component then splits traffic between revisions (see
 `sources.knative.prediction.traffic`).
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 
 from ingressctl.api.kserve.releases import Feature

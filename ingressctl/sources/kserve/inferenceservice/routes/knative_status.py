@@ -1,7 +1,5 @@
 """Write IngressReady, url and address of a Knative-mode service, given its selected route."""
 
-from __future__ import annotations
-
 from urllib.parse import urlsplit, urlunsplit
 
 from ingressctl.api.formats.mappings import get_mapping

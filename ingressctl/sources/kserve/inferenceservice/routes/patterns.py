@@ -3,8 +3,6 @@
 The expressions used in KServe-compatible mode must be identical to KServe's.
 """
 
-from __future__ import annotations
-
 import re
 
 from ingressctl.api.kserve.inferenceservices import InferenceService

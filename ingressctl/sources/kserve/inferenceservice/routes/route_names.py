@@ -4,8 +4,6 @@ Each host has an HTTPRoute of its own, which is named after the host's position.
 their positions, no order of the two writes would keep both hosts served.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from ingressctl.api.formats.mappings import get_mapping

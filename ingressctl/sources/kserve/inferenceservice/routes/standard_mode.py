@@ -4,8 +4,6 @@
 from the `Selection`.
 """
 
-from __future__ import annotations
-
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Ref, ref_of
 from ingressctl.api.switches import Switch

@@ -4,8 +4,6 @@ Each component has a route for its own host, and a top-level route covers the se
 API emits one HTTPRoute per route; the Ingress provider combines them into one object.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from ingressctl.api.formats.go import durations

@@ -1,7 +1,5 @@
 """Write IngressReady, url and address of a Standard-mode service, given its selected routes."""
 
-from __future__ import annotations
-
 from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.kserve.releases import Feature
 from ingressctl.api.records import replace

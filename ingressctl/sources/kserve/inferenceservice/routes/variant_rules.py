@@ -4,8 +4,6 @@ A derived rule is the original plus one header match, and is placed directly bef
 both where the first match applies and where the most specific one does (Gateway API).
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping
 

@@ -1,7 +1,5 @@
 """Validate tag routing, shadow traffic and sticky canaries before anything is applied."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from ingressctl.api.kserve.inferenceservices import STABLE_TAG, TAG_ANNOTATION, InferenceService

@@ -4,8 +4,6 @@ Its Knative Service is cluster-local, so Knative reports in-cluster URLs. The In
 route serves the hosts that Knative would have published, and derives them from this status.
 """
 
-from __future__ import annotations
-
 from contextlib import suppress
 from urllib.parse import urlsplit
 

@@ -1,7 +1,5 @@
 """Report a component or canary that cannot be built, with the fix."""
 
-from __future__ import annotations
-
 from ingressctl.api.formats.mappings import get_mapping, get_text
 from ingressctl.api.kserve.releases import Feature
 from ingressctl.api.switches import Switch

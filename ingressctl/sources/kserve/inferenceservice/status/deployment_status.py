@@ -1,7 +1,5 @@
 """Derive a component's readiness from its Deployments."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from ingressctl.api.refs import Raw

@@ -4,8 +4,6 @@ This happens if a service is deleted during a canary, and its manifest is applie
 condition exists only while it is True, since Argo CD counts every False condition as a problem.
 """
 
-from __future__ import annotations
-
 from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.observed_generation import is_outdated
 from ingressctl.api.traffic import FULL_PERCENT

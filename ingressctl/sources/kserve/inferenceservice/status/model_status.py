@@ -1,7 +1,5 @@
 """Report a failed download or a crashing server in the component's condition and in modelStatus."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from ingressctl.api.formats.mappings import get_mapping

@@ -6,8 +6,6 @@ stored Knative Service, template changes cannot be detected. A split that pins t
 is then treated as a change, because it would otherwise have no effect.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from typing import Any
 

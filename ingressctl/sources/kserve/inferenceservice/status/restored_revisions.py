@@ -4,8 +4,6 @@ The split depends on `latestRolledoutRevision`. Without it, the canary would get
 become the stable revision.
 """
 
-from __future__ import annotations
-
 from ingressctl.api import backups
 from ingressctl.api.formats.mappings import omit_empty
 from ingressctl.api.kserve.pins import route_pins

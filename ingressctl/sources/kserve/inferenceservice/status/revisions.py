@@ -4,8 +4,6 @@
 a revision that is already rolled out is a rollback.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Select the predictor's runtime and record it in the status."""
 
-from __future__ import annotations
-
 from ingressctl.api.kserve import inferenceservices
 from ingressctl.api.switches import Switch
 from ingressctl.core.results.outcome import Event, Finding

@@ -8,8 +8,6 @@ the canary's model, which would return as the first revision and get all traffic
 3. Once the service is routed, the manifest's template follows as an ordinary canary.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 
@@ -53,7 +51,7 @@ def read(status: Raw) -> dict[str, Raw]:
         return {}
     try:
         templates = msgspec.json.decode(compression.decompress(text), type=dict[str, _Template])
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         return {}
     return {name: msgspec.to_builtins(template) for name, template in templates.items()}
 

@@ -3,8 +3,6 @@
 Knative lists a tag or a share as soon as it is in the spec, and is not Ready until it is served.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

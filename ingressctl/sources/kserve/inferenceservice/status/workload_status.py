@@ -5,8 +5,6 @@ service's stored status already reports on it. A missing workload that another c
 leaves the status unchanged, except in the controller beside KServe, which knows that it is absent.
 """
 
-from __future__ import annotations
-
 from collections.abc import Container, Iterable, Mapping
 from typing import Any
 from urllib.parse import urlsplit

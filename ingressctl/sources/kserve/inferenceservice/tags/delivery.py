@@ -4,8 +4,6 @@ A call delivers every tag if it carries the header to a route that reads it. Oth
 the tags of the one version that answers at its address, if there is only one.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from ingressctl.api import calls

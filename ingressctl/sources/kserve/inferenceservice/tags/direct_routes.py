@@ -3,8 +3,6 @@
 Each variant has a Service of its own, and a transformer that forwards the tag header has one too.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import suppress
 

@@ -3,8 +3,6 @@
 The steps of nested graphs count too, because a router calls another one without a gateway.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from datetime import datetime
 

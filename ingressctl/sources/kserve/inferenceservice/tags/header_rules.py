@@ -4,8 +4,6 @@ The rules for the tags that can be served come first. A last rule refuses every 
 would otherwise be split by weight and look as if its version had answered.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from itertools import islice
 

@@ -7,8 +7,6 @@ While the predictor has several revisions, a tag means one of those, also at the
 explainer. Otherwise it selects a revision of the component that receives the request.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from contextlib import suppress
 from functools import partial

@@ -5,8 +5,6 @@ canary that is promoted by name keeps its tag. In Knative mode, they are Knative
 `prev`, and Knative gives them their hosts.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from ingressctl.api.annotations.tag_header import read_tag_header

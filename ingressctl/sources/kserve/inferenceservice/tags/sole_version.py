@@ -6,8 +6,6 @@ serve the weights, and `ending` until they serve the refusal, for which the weig
 `prev` of a Knative-mode canary at 0% ends in the same way.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from datetime import datetime
 from typing import Literal

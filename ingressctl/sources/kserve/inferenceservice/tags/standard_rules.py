@@ -1,7 +1,5 @@
 """Select a variant of a Standard-mode service by the tag header, or by the tag's own host."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 
 from ingressctl.api.kserve.inferenceservices import STABLE_TAG, Canary

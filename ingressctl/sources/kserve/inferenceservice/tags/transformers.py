@@ -5,8 +5,6 @@ not do, so its container declares it in PROPAGATE_HEADERS, as a graph's router d
 must pass a route that reads the header: the alias, or in Standard mode also a mesh's route.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from ingressctl.api import calls

@@ -4,8 +4,6 @@ KServe generates invalid objects for some inputs. These checks let KServe-compat
 same errors.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Iterable, Iterator
 

@@ -4,8 +4,6 @@ Autoscaler class "none" uses a fixed replica count, and "external" leaves scalin
 controller.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from ingressctl.api.refs import Raw, Ref

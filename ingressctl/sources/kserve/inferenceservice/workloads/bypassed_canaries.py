@@ -3,8 +3,6 @@
 The condition exists only while it is True, since Argo CD counts every False condition as a problem.
 """
 
-from __future__ import annotations
-
 from ingressctl.api.kserve.inferenceservices import InferenceService
 from ingressctl.api.kserve.releases import Feature
 from ingressctl.api.switches import Switch

@@ -1,7 +1,5 @@
 """Write the command that points a caller at a service's alias, where the controller cannot."""
 
-from __future__ import annotations
-
 import json
 import re
 import shlex

@@ -3,8 +3,6 @@
 A canary inherits the stable predictor's spec, overridden by its own non-empty fields.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import Any
 

@@ -4,8 +4,6 @@ The old model must not get the higher weight, nor the new model the higher old o
 weight reaches the gateway before the pods change, and a higher one waits for the new pods.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from datetime import datetime
 

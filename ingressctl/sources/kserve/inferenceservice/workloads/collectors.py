@@ -1,7 +1,5 @@
 """Build the OpenTelemetry sidecar collector that sends a component's pod metrics to KEDA."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from ingressctl.api.kserve.config import configmaps

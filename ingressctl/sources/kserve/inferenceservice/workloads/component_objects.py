@@ -4,8 +4,6 @@ Standard mode has a Service, a Deployment and an autoscaler. Knative mode has a 
 component with its own stop annotation has no objects.
 """
 
-from __future__ import annotations
-
 from ingressctl.api.formats.mappings import select_keys
 from ingressctl.api.kserve.inferenceservices import STOP_ANNOTATION, Canary
 from ingressctl.api.kserve.rollout_sizes import STOPPED

@@ -4,8 +4,6 @@ The pod spec comes from the runtime and the service. The pod webhook adds the st
 and the agent.
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 from ingressctl.api.formats.mappings import omit_keys

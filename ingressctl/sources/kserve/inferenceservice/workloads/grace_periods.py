@@ -6,8 +6,6 @@ timeout. These defaults never replace a pod themselves: an existing template get
 new values, with its next rollout.
 """
 
-from __future__ import annotations
-
 from ingressctl.api.formats.mappings import get_mapping, list_items
 from ingressctl.api.refs import Raw
 from ingressctl.core.drift import leftovers, managed_fields, workloads

@@ -9,8 +9,6 @@ enters that state at once. A promoted canary that stays in the spec, perhaps wit
 keeps its pods and its weight in the same way.
 """
 
-from __future__ import annotations
-
 from collections.abc import Container, Iterable, Iterator
 from datetime import datetime
 

@@ -4,8 +4,6 @@
 runtime or the ConfigMap would restart every model for nothing.
 """
 
-from __future__ import annotations
-
 from ingressctl.api.refs import Raw, ref_of
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
 

@@ -1,7 +1,5 @@
 """Build a component's Knative Service."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from ingressctl.api.formats.mappings import omit_keys

@@ -4,8 +4,6 @@ A tag whose host would be too long is dropped. Otherwise Knative would fail to r
 Route, including its untagged host.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

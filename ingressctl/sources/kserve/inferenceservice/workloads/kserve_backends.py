@@ -4,8 +4,6 @@ Beside KServe, both controllers react to an edit at once. The spec may therefore
 that does not exist yet, or a model that its pods do not run yet.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from datetime import datetime
 

@@ -1,7 +1,5 @@
 """Build the ConfigMap that lists the models of a multi-model server."""
 
-from __future__ import annotations
-
 from ingressctl.api.refs import Raw, Ref, annotations_of
 from ingressctl.core.kinds import CONFIG_MAP
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope

@@ -5,8 +5,6 @@ webhook adds them instead. Those in a template that KServe wrote are kept until 
 ServiceAccount change, because removing them would restart the pods.
 """
 
-from __future__ import annotations
-
 import copy
 
 from ingressctl.api.records import replace

@@ -4,8 +4,6 @@ Both carry the service's generation in a label and find each other through headl
 after it, so that workers never join the head of another generation during an update.
 """
 
-from __future__ import annotations
-
 import math
 from collections.abc import Mapping
 from typing import NamedTuple

@@ -13,8 +13,6 @@ Step 1 needs the template of the running pods, which is lost once another update
 Service then moves when half of the ready pods are new, and `preview` warns that requests may fail.
 """
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from ingressctl.api.formats.mappings import get_mapping, list_items

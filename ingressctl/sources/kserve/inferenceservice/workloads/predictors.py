@@ -3,8 +3,6 @@
 The canaries come first, because those that take traffic decide how many pods the predictor needs.
 """
 
-from __future__ import annotations
-
 from collections.abc import Container, Sequence
 from datetime import datetime
 

@@ -8,8 +8,6 @@ predictor's size, as a default rolling update does. Each round has three steps:
 3. Once the gateways serve that, the canary stops the pods that it no longer needs.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from datetime import datetime
 

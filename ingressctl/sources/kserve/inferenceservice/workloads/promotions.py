@@ -1,7 +1,5 @@
 """Recognize the promotion of a canary by its model, which the predictor is about to run."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from ingressctl.api.formats.mappings import get_mapping, list_items

@@ -1,7 +1,5 @@
 """Derive from a service's routes how long a request may run in each component's pods."""
 
-from __future__ import annotations
-
 from ingressctl.api import model_host
 from ingressctl.api.kserve.inferenceservices import InferenceService
 from ingressctl.sources.kserve.inferenceservice.workloads.grace_periods import DEFAULT_TIMEOUT

@@ -1,7 +1,5 @@
 """Build a component's KEDA ScaledObject."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from ingressctl.api.refs import Raw

@@ -1,7 +1,5 @@
 """Build a component's Service in Standard mode."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Any
 

@@ -4,8 +4,6 @@ Canaries take no load off the stable predictor for such traffic, so it gives up 
 Only callers that can be derived from the cluster's objects are found.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from ingressctl.api import calls

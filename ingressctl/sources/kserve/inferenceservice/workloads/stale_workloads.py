@@ -4,8 +4,6 @@ KServe deletes only predictors that are neither the stable one nor a canary. Com
 extend this to other workloads. Only objects that the service controls are considered.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection
 
 from ingressctl.api.observed_generation import is_observed

@@ -5,8 +5,6 @@ component's `timeout` limits only the start. The limits are part of the revision
 therefore change only with something else in it, or an upgrade would replace the pods.
 """
 
-from __future__ import annotations
-
 from ingressctl.api import model_host as api
 from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.knative import serving_config

@@ -7,8 +7,6 @@ earlier version of it is serving, it may also use any address that it was given 
 The planner applies the same rule to the service's own routes, in `reconcile.writes.usage`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping
 from datetime import datetime
 from itertools import chain

@@ -1,7 +1,5 @@
 """Run a canary as a second Deployment, whose share is a weight in the service's routes."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from ingressctl.api.kserve.rollout_plans import Plan

@@ -4,8 +4,6 @@ Kubernetes never returns to the earlier pods by itself. So the Deployment keeps 
 annotation until it has rolled out, and gets that back if the new model leaves it without any pod.
 """
 
-from __future__ import annotations
-
 from contextlib import suppress
 from datetime import datetime
 from typing import Any

@@ -4,8 +4,6 @@ The canaries that have traffic form one pool beside the predictor. A canary that
 or whose model a plan is to replace, counts with the weight 0, and keeps its pods meanwhile.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 
 from ingressctl.api.formats.mappings import get_mapping, list_items

@@ -1,7 +1,5 @@
 """Determine whether a canary's Deployment is up to date, healthy and routed."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 
 from ingressctl.api.formats.mappings import get_mapping, get_text
@@ -156,7 +154,7 @@ def _has_kserve_written(scope: ServiceScope, name: str) -> bool:
     try:
         stable = runtime_status.select_and_record(trial, result)
         work = component_objects.add_canary(trial, result, canary, raw, stable)
-    except (ComponentError, naming.InvalidNameError):
+    except ComponentError, naming.InvalidNameError:
         return False
     rollout = deployments.build_rollout_fields(work, config=scope.config)
     desired = deployments.build_deployment(work, rollout, replicas=None)

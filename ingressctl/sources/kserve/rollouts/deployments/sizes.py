@@ -1,7 +1,5 @@
 """Observe the pods of the predictor's and the canary's Deployments, and size them."""
 
-from __future__ import annotations
-
 from ingressctl.api.formats.mappings import get_mapping, list_items
 from ingressctl.api.kserve.inferenceservices import Canary
 from ingressctl.api.kserve.rollout_sizes import STOPPED, Handover, Scale, Size

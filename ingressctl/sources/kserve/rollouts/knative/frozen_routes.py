@@ -8,8 +8,6 @@ once the Route thaws. Until then the Route's status is stale, and the KIngress h
 A `route` here is a Route, or a Knative Service whose traffic ingressctl writes.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator
 

@@ -8,8 +8,6 @@ such turn, because it must not serve alone. Nor does one that has too few pods f
 and asks for no more, as in an exchange.
 """
 
-from __future__ import annotations
-
 from ingressctl.api.kserve import rollouts
 from ingressctl.api.kserve.pins import route_pins
 from ingressctl.api.kserve.rollout_waits import Reason, Wait

@@ -4,10 +4,7 @@ A revert gets a new revision, whose model must load first. Knative keeps the pod
 that had the same model for a minute or two, so that one serves in the meantime.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
-from typing import TypeVar
 
 from ingressctl.api.knative import keys
 from ingressctl.api.kserve.rollouts import Pin, Progress
@@ -20,10 +17,10 @@ from ingressctl.sources.kserve.rollouts.knative import revision_state
 from ingressctl.sources.kserve.rollouts.knative.revision_sizes import Versions
 from ingressctl.sources.kserve.rollouts.knative.revision_state import Revision
 
-_Component = TypeVar("_Component", bound=Versions)
 
-
-def resume(scope: ServiceScope, components: Sequence[_Component]) -> list[_Component]:
+def resume[Component: Versions](
+    scope: ServiceScope, components: Sequence[Component]
+) -> list[Component]:
     """Make the running revisions of an accepted model the stable ones, until its new ones serve.
 
     Components that change together must all have one.
@@ -48,9 +45,9 @@ def _find_running(scope: ServiceScope, component: Versions) -> Revision:
     return revision_state.read(scope, "")
 
 
-def undo_promotion(
-    scope: ServiceScope, component: _Component, pin: Pin, stored: Progress
-) -> _Component:
+def undo_promotion[Component: Versions](
+    scope: ServiceScope, component: Component, pin: Pin, stored: Progress
+) -> Component:
     """Return a pinned component with its previous revision, if its promotion was aborted."""
     if stored.phase != "RolledBack" or not pin.previous or component.stable.name != pin.stable:
         return component
@@ -83,6 +80,8 @@ def _is_running(revision: Revision) -> bool:
     return revision.is_available and revision.has_ready_pod
 
 
-def _with_stable(scope: ServiceScope, component: _Component, stable: Revision) -> _Component:
+def _with_stable[Component: Versions](
+    scope: ServiceScope, component: Component, stable: Revision
+) -> Component:
     restored_revisions.set_stable(scope, component.name, stable.name)
     return replace(component, stable=stable)

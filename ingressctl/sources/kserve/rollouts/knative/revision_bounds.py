@@ -4,8 +4,6 @@ A revision keeps the `minReplicas` and `maxReplicas` with which it was created. 
 holds the later ones back, an edit of those fields would not reach the pods that have the traffic.
 """
 
-from __future__ import annotations
-
 from itertools import pairwise
 from typing import NamedTuple
 

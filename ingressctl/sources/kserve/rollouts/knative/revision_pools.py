@@ -1,7 +1,5 @@
 """Observe the pods of the stable revision and the canary's, and apply `sizing` to them."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 
 from ingressctl.api.formats.mappings import get_mapping

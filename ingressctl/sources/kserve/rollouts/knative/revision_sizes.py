@@ -5,8 +5,6 @@ transformer, are *followers*. A follower that changes with the model gets all tr
 its new revision is scaled to the size of its stable one before the steps begin.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Iterator, Sequence
 
 from ingressctl.api.formats.mappings import get_text

@@ -1,7 +1,5 @@
 """Observe whether a Knative revision can serve, and what its rollout waits for if it cannot."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from datetime import timedelta
 

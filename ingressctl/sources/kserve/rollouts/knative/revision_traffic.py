@@ -7,8 +7,6 @@ Route at once, and returns at 0% only after its traffic has gone.
 A `route` here is a Route, or a Knative Service whose traffic ingressctl writes.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Collection, Iterable
 

@@ -11,8 +11,6 @@
 Each call describes the whole desired state, so whatever it does not ask for is restored.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from contextlib import suppress
 from enum import Enum, auto

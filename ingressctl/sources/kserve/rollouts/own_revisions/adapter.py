@@ -1,7 +1,5 @@
 """Run a canary as a revision of a Knative Service that ingressctl writes."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 
 from ingressctl.api.formats.mappings import get_mapping

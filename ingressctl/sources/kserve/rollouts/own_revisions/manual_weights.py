@@ -4,8 +4,6 @@ Knative gives each revision the whole of `minReplicas`. So there is nothing to d
 takes more than that, or a revision lacks room.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from ingressctl.api.formats.mappings import get_text

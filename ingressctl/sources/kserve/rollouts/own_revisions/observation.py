@@ -1,7 +1,5 @@
 """Determine whether the latest revision is up to date, healthy and routed."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from ingressctl.api.formats.mappings import get_text

@@ -6,8 +6,6 @@ transformer or explainer that changes together with the model, and a step of 100
 fail, since a latest revision with all traffic counts as the stable one.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from ingressctl.api.formats.mappings import get_mapping, get_text

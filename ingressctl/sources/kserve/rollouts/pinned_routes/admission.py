@@ -1,7 +1,5 @@
 """Validate the plan of a service whose Route is pinned, and keep the fields of its hold."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from ingressctl.api import backups

@@ -1,7 +1,5 @@
 """Explain and report a rollout that KServe or Knative does not follow."""
 
-from __future__ import annotations
-
 from datetime import datetime, timedelta
 
 from ingressctl.api.formats.mappings import get_mapping

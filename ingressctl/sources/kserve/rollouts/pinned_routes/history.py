@@ -1,7 +1,5 @@
 """Keep the record of models up to date from the Revisions, which show what KServe really runs."""
 
-from __future__ import annotations
-
 from ingressctl.api.kserve import model_records, rollout_holds
 from ingressctl.api.kserve.inferenceservices import PREVIOUS_TAG
 from ingressctl.api.kserve.model_records import ModelRecord

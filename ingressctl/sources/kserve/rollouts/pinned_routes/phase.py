@@ -3,8 +3,6 @@
 This runs whatever became of the service's routes, so no error there keeps a bad model's share.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from datetime import datetime
 

@@ -1,7 +1,5 @@
 """Turn a rollout's progress into the traffic of each Route, and into the patches that pin it."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Iterator
 
 from ingressctl.api.formats.mappings import get_text

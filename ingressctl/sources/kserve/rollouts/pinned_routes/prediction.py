@@ -11,8 +11,6 @@ decision for the template that KServe would write. It ends where the plan's firs
 A simulation has no Route to pin either, so the pin's targets go into the Knative Service.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from datetime import datetime
 

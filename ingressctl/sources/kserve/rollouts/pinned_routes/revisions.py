@@ -3,8 +3,6 @@
 KServe's copy of their status is not used, because it stops while KServe cannot reconcile.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from datetime import datetime
 from functools import cache

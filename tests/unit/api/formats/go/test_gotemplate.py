@@ -1,7 +1,5 @@
 """Templates render as they do with Go's text/template."""
 
-from __future__ import annotations
-
 import pytest
 
 from ingressctl.api.formats.go import gotemplate, gotemplate_engine

@@ -1,7 +1,5 @@
 """No header name can stall a router, whatever the pattern."""
 
-from __future__ import annotations
-
 import pytest
 
 from ingressctl.api.formats.regexes import header_patterns, re2

@@ -1,7 +1,5 @@
 """Proxies' regular expressions, as RE2 and Envoy read them."""
 
-from __future__ import annotations
-
 import random
 import re
 

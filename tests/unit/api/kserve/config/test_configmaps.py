@@ -1,7 +1,5 @@
 """Parsing of inferenceservice-config."""
 
-from __future__ import annotations
-
 import json
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Which pods an activator uses, and how activators divide them."""
 
-from __future__ import annotations
-
 import itertools
 from collections import Counter
 from dataclasses import replace

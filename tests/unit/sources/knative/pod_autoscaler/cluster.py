@@ -1,7 +1,5 @@
 """The objects around one PodAutoscaler, and a fixed result in place of the running autoscaler."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 from datetime import UTC, datetime, timedelta
 

@@ -1,7 +1,5 @@
 """The PodAutoscaler and Metric reconcilers."""
 
-from __future__ import annotations
-
 import pytest
 
 from ingressctl.core.results.probes import ProbeResult

@@ -1,7 +1,5 @@
 """A namespace in which the Service, Configuration and labeler logic runs one step at a time."""
 
-from __future__ import annotations
-
 import copy
 from datetime import UTC, datetime, timedelta
 

@@ -1,7 +1,5 @@
 """Which labels and settings make a service cluster-local."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

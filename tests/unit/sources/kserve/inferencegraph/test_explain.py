@@ -1,7 +1,5 @@
 """`explain` and `check` on graphs."""
 
-from __future__ import annotations
-
 from ingressctl.api.kserve.config import config_checks
 from ingressctl.api.refs import Ref, ref_of
 from ingressctl.core.settings import Settings

@@ -1,7 +1,5 @@
 """A failing graph keeps its objects, and never becomes public."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """A graph in Standard mode: objects, readiness, route, URL, stop."""
 
-from __future__ import annotations
-
 import copy
 import json
 from typing import Any

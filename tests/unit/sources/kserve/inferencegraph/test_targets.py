@@ -1,7 +1,5 @@
 """Resolution of a step's target service or graph."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

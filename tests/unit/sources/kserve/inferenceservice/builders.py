@@ -1,7 +1,5 @@
 """Object builders and reconcile helpers for InferenceService tests."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterable, Mapping
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Beside KServe, the settings that disable its routes do not disable ours."""
 
-from __future__ import annotations
-
 from datetime import UTC, datetime
 
 import pytest

@@ -1,7 +1,5 @@
 """The objects that the components phase creates and deletes, and the status that it reports."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from ingressctl.api.refs import Raw, Ref

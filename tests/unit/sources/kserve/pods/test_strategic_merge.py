@@ -1,7 +1,5 @@
 """Strategic merge of a runtime's container and the service's."""
 
-from __future__ import annotations
-
 import pytest
 
 from ingressctl.sources.kserve.pods import strategic_merge

@@ -1,7 +1,5 @@
 """The container of an ART explainer."""
 
-from __future__ import annotations
-
 import json
 from typing import Any
 

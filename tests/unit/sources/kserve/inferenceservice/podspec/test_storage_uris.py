@@ -1,7 +1,5 @@
 """Which storage URIs are accepted."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

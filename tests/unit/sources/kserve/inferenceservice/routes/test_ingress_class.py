@@ -1,7 +1,5 @@
 """An Ingress whose class does not exist is reported as not served."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from ingressctl.core.compat.differences import Compat

@@ -1,7 +1,5 @@
 """The path patterns that route to the explainer."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

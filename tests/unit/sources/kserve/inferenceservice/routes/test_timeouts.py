@@ -1,7 +1,5 @@
 """Route timeouts are values that the API server accepts."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

@@ -1,7 +1,5 @@
 """An unready component keeps its routes, and their status still counts."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """`--assume ready`: files without a status count as ready."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from ingressctl.api.refs import Raw, ref_of

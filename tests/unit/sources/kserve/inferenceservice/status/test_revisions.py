@@ -1,7 +1,5 @@
 """Revision tracking, step by step through a rollout."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

@@ -1,7 +1,5 @@
 """The autoscaler of a component, and the removal of its previous one."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

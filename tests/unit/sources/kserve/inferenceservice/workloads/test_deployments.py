@@ -1,7 +1,5 @@
 """The fields of a component's Deployment outside its pod template."""
 
-from __future__ import annotations
-
 import json
 from typing import Any
 

@@ -1,7 +1,5 @@
 """The ports of a component's Service."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

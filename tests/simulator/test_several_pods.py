@@ -80,8 +80,24 @@ def test_a_revert_and_the_next_model_get_their_pods_too(team):
         team.predictor, team.canary = "v3", ""
         team.commit()
     else:
+        team.run_until(lambda: load.count_ready("v2") < 3, "the previous revision keeps its size")
+        assert load.count_ready("v2") > 0  # too few to take the traffic at once
         team.revert()
     finish(team, load, team.predictor)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("setup", KNATIVE_SETUPS)
+def test_a_revert_returns_at_once_to_three_quarters_of_the_pods(team):
+    load = add_load(team, steps=[{"weight": 100}])
+    team.ship_good()
+    team.ship_good()
+    assert load.count_ready("v2") == 3
+    load.is_checked, team.predictor = False, "v2"
+    team.allowed.add("v2")
+    team.commit()
+    assert team.shares == {"v2": 100}
+    finish(team, load, "v2")
 
 
 @pytest.mark.parametrize("setup", ["alone-Standard"])

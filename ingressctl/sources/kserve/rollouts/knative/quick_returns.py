@@ -1,4 +1,4 @@
-"""Send the traffic back to an earlier revision at once, if the pods of that one still run.
+"""Send the traffic back to an earlier revision at once, if that one still has enough pods.
 
 A revert gets a new revision, whose model must load first. Knative keeps the pods of the revision
 that had the same model for a minute or two, so that one serves in the meantime.
@@ -13,6 +13,7 @@ from ingressctl.api.refs import labels_of
 from ingressctl.core.kinds import POD
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
 from ingressctl.sources.kserve.inferenceservice.status import restored_revisions
+from ingressctl.sources.kserve.inferenceservice.workloads import promotion_room
 from ingressctl.sources.kserve.rollouts.knative import revision_state
 from ingressctl.sources.kserve.rollouts.knative.revision_sizes import Versions
 from ingressctl.sources.kserve.rollouts.knative.revision_state import Revision
@@ -35,12 +36,14 @@ def resume[Component: Versions](
 
 
 def _find_running(scope: ServiceScope, component: Versions) -> Revision:
-    """Return a revision that serves the latest one's model, or one without a name."""
+    """Return a revision that can carry the load with the latest one's model, or a nameless one."""
+    needed = promotion_room.compute_min_available(component.stable.ready_pods)
     labels = {keys.SERVICE: scope.service.object_name(component.name)}
     pods = scope.reader.list(POD, scope.service.namespace, labels)
     for name in sorted({labels_of(pod).get(keys.REVISION, "") for pod in pods}, reverse=True):
         revision = revision_state.read(scope, name)
-        if _is_running(revision) and revision.model == component.latest.model:
+        can_serve = revision.is_available and revision.ready_pods >= needed
+        if can_serve and revision.model == component.latest.model:
             return revision
     return revision_state.read(scope, "")
 

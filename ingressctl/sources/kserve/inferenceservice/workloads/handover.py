@@ -26,12 +26,14 @@ from ingressctl.core.source import scaling
 from ingressctl.core.status import stored_routes, workload_progress
 from ingressctl.extensions.second_hop import hop_usage
 from ingressctl.sources.kserve.inferenceservice import readiness
+from ingressctl.sources.kserve.inferenceservice.alias import stored_alias
 from ingressctl.sources.kserve.inferenceservice.phase_result import ComponentsResult
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
 from ingressctl.sources.kserve.inferenceservice.status import workload_status
 from ingressctl.sources.kserve.inferenceservice.workload import COMPONENT_LABEL
 from ingressctl.sources.kserve.inferenceservice.workloads import (
     canary_updates,
+    kserve_backends,
     promotion_room,
     promotions,
     used_backends,
@@ -265,12 +267,17 @@ def _has_taken_over(scope: ServiceScope) -> bool:
 
 
 def _is_called(scope: ServiceScope, name: str, by: Container[str] = OPTIONAL_COMPONENTS) -> bool:
-    """Return whether the service's address, or one of the components `by`, names a Service."""
+    """Return whether the service's address, or one of the components `by`, names a Service.
+
+    A caller of the alias calls the predictor to which the routes lead.
+    """
     address = str((scope.service.status.get("address") or {}).get("url")).partition("://")[2]
     components = (
         scope.service.object_name(item) for item, _ in scope.service.components if item in by
     )
     references = [address, *(scope.get_deployment(item).get("spec") for item in components)]
+    if has_service_reference(references, stored_alias.get_name(scope.service)):
+        references.append(kserve_backends.find_routed_predictor(scope))
     return has_service_reference(references, name)
 
 

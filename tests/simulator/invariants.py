@@ -260,6 +260,9 @@ class Invariants:
             shares |= self.count_shares(call)
         serving = {version: None for version in self._rolled_out if shares[version]}
         self._rolled_out = serving or self._rolled_out
+        # A private service's alias has the split that its hosts get when it becomes public.
+        alias = Call(self._names.format_local_host(f"{self._names.name}-incluster"))
+        shares |= self.count_shares(alias)
         self._quiet_shares = Counter({v: n for v, n in shares.items() if v not in serving})
 
     def _check_withdrawn(self):

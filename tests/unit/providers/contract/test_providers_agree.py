@@ -9,7 +9,7 @@ from datetime import UTC, datetime
 from typing import Any
 
 import pytest
-from hypothesis import given, settings
+from hypothesis import example, given, settings
 from hypothesis import strategies as st
 
 from ingressctl.api import calls
@@ -17,11 +17,12 @@ from ingressctl.api.records import replace
 from ingressctl.api.refs import Ref, controller_of, group_of
 from ingressctl.cli import plugins
 from ingressctl.core.kinds import KNATIVE_SERVICE
-from ingressctl.core.model import Service, WeightedBackend
+from ingressctl.core.model import RewritePath, Service, WeightedBackend
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.core.table import Hop, NoRoute, Request, Table
+from ingressctl.plan.checks import runner
 from ingressctl.plan.routing import proxy_routes
 from ingressctl.plan.simulate import engine
 from tests import tiers, worlds
@@ -50,6 +51,8 @@ class Output:
     snapshot: Snapshot
     table: Table
     losing: frozenset[Ref]
+    without_path: frozenset[Ref]
+    """The owners for which a check reports that `pathTemplate` is ignored."""
 
     def send(self, request: Request) -> Hop | NoRoute:
         entries = ENTRIES[self.provider]
@@ -90,7 +93,10 @@ def output(generated: worlds.GeneratedCluster, provider: str) -> Output:
         for finding in step.findings
         if finding.code == "IC4001" and not _only_inside(finding)
     )
-    return Output(provider, ran.snapshot, table, losing)
+    context = runner.build_context(ran, base=generated.snapshot, settings=chosen)
+    checked = runner.check_settings(context)
+    without_path = frozenset(item.refs[0] for item in checked if item.code == "IC4301")
+    return Output(provider, ran.snapshot, table, losing, without_path)
 
 
 def _only_inside(finding: Finding) -> bool:
@@ -140,6 +146,7 @@ def _backend(split: WeightedBackend) -> tuple[str, int]:
 )
 @settings(max_examples=60, deadline=None)
 @given(seed=st.integers(0, 10_000_000))
+@example(seed=80381)  # the path is all that Ingress loses
 def test_one_answer_or_a_finding_that_names_the_loss(provider: str, seed: int) -> None:
     generated = worlds.generate(seed, graphs=True)
     reference, other = output(generated, "istio"), output(generated, provider)
@@ -150,6 +157,11 @@ def test_one_answer_or_a_finding_that_names_the_loss(provider: str, seed: int) -
         if is_same(expected, got, provider):
             continue
         owners = reference.owners(expected) | other.owners(got)
+        is_below_path = isinstance(expected, Hop) and any(
+            isinstance(item, RewritePath) for item in expected.rule.filters
+        )
+        if is_below_path and owners & other.without_path:
+            continue
         assert owners & other.losing, (
             f"seed {seed}: {request}: istio gives {summarize(expected)}, "
             f"{provider} {summarize(got)}, and no finding reports it"

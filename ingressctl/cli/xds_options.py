@@ -1,5 +1,7 @@
 """The ``run`` flags for the envoy provider, and the xDS server that they configure."""
 
+from __future__ import annotations
+
 import ipaddress
 import re
 from dataclasses import dataclass, field

@@ -6,6 +6,8 @@ The base class serves the kinds that have none. It knows no schema, so it errs t
 "in use".
 """
 
+from __future__ import annotations
+
 import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence, Set
 from datetime import datetime

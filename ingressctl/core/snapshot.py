@@ -4,6 +4,8 @@ Reconcilers access objects only through `Reader`, which records every lookup, in
 controller uses those records to decide what to re-queue.
 """
 
+from __future__ import annotations
+
 import bisect
 from collections.abc import Callable, Container, Iterable, Iterator, Mapping, Sequence
 from datetime import datetime

@@ -1,5 +1,7 @@
 """``ingressctl router``: serve one InferenceGraph."""
 
+from __future__ import annotations
+
 import functools
 import gc
 import os

@@ -1,5 +1,7 @@
 """Read from a cluster how ingressctl is installed in it."""
 
+from __future__ import annotations
+
 from typing import TYPE_CHECKING
 
 from ingressctl.api.records import replace

@@ -1,5 +1,7 @@
 """Ask a cluster whether it would accept the changed objects, and which defaults it would set."""
 
+from __future__ import annotations
+
 import re
 from typing import TYPE_CHECKING
 

@@ -1,5 +1,7 @@
 """Print results to stdout and diagnostics to stderr, with optional color."""
 
+from __future__ import annotations
+
 import json
 import os
 import re

@@ -3,8 +3,9 @@
 Error messages describe the problem without quoting the Secret's contents.
 """
 
-# ruff: noqa: PLC0415 - cryptography is slow to import, and most commands never read a Secret.
+from __future__ import annotations
 
+# ruff: noqa: PLC0415 - cryptography is slow to import, and most commands never read a Secret.
 import base64
 import math
 from collections.abc import Iterable, Mapping

@@ -137,5 +137,8 @@ def _fetch(port: int, path: str) -> str | None:
     try:
         with urllib.request.urlopen(f"http://127.0.0.1:{port}{path}", timeout=5) as response:
             return str(response.read().decode())
-    except urllib.error.URLError, OSError:
+    except urllib.error.HTTPError as error:
+        error.close()
+        return None
+    except OSError:
         return None

@@ -107,7 +107,8 @@ def fetch(host: str, path: str = "/", data: bytes | None = None, **headers: str)
         with opener.open(request, timeout=120) as response:
             return response.status, response.read().decode()
     except urllib.error.HTTPError as error:
-        return error.code, error.read().decode()
+        with error:
+            return error.code, error.read().decode()
 
 
 def get_token(bed: Bed) -> tuple[str, dict[str, str]]:

@@ -23,7 +23,7 @@ from e2e.pods.runtime import PodRuntime
 pytest.register_assert_rewrite(
     *("e2e.history", "e2e.load", "e2e.replay", "e2e.worlds"),
     *("e2e.gateway_pod", "e2e.public_gateway", "e2e.rollout_gates", "e2e.second_hop"),
-    *("e2e.knative.planned_service", "e2e.tutorial"),
+    *("e2e.knative.planned_service", "e2e.tutorial", "e2e.callers", "e2e.comparison_gate"),
 )
 
 LOGS = Path(__file__).resolve().parents[1] / "build" / "e2e"

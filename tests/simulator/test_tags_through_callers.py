@@ -9,6 +9,7 @@ import pytest
 
 from ingressctl.api.refs import Ref
 from ingressctl.core.kinds import CONFIG_MAP, SERVICE
+from ingressctl.core.status.route_status import TAGGED_STEPS_ANNOTATION
 from tests.simulator import installations
 from tests.simulator.cluster import Cluster
 from tests.simulator.kserve.cluster import KServeCluster
@@ -20,6 +21,7 @@ GATEWAYS = ("istio", "gateway_api", "envoy")
 PRIVATE = {"networking.kserve.io/visibility": "cluster-local"}
 TRANSFORMER = {"containers": [{"name": "kserve-container", "image": "t1"}]}
 EXPLAINER = {"containers": [{"name": "kserve-container", "image": "e1"}]}
+PROPAGATED = {"headers": {"propagate": ["Knative-Serving-Tag"]}}
 FAILED = {"failed": 100}
 
 
@@ -71,6 +73,14 @@ def start(*manifests, setup="istio"):
             cluster.apply(*batch)
             cluster.settle()
         yield cluster
+
+
+def configure_router(cluster, **fields):
+    """Return KServe's ConfigMap with other settings for the router."""
+    ref = Ref(*CONFIG_MAP, "kserve", "inferenceservice-config")
+    config = copy.deepcopy(cluster.api.objects[ref])
+    config["data"]["router"] = json.dumps(json.loads(config["data"]["router"]) | fields)
+    return {**config, "metadata": {"name": ref.name, "namespace": ref.namespace}}
 
 
 def measure(cluster, tag, to=None, **request):
@@ -179,15 +189,55 @@ def test_a_graph_refuses_a_new_canarys_tag_until_its_routers_have_moved_to_the_a
         assert watch(cluster, edited, "blue", host("g")) == {"v2"}
 
 
+def restart_without_records(cluster, graphs):
+    cluster.crash()
+    for obj in graphs:
+        del cluster.get(obj)["status"]["annotations"][TAGGED_STEPS_ANNOTATION]
+    cluster.start()
+
+
+DIRECT_AND_NESTED = pytest.mark.parametrize(
+    "graphs",
+    [[graph()], [graph(name="inner"), graph({"graphName": "inner"})]],
+    ids=["direct", "nested"],
+)
+
+
+@DIRECT_AND_NESTED
+@pytest.mark.parametrize("setup", GATEWAYS)
+def test_a_tag_passes_the_routers_that_an_upgrade_replaces(graphs, setup):
+    with start(service(), service(percent=10), *graphs, setup=setup) as cluster:
+        cluster.apply(configure_router(cluster, **PROPAGATED))  # as 0.13.0 requires
+        cluster.run(60)
+        cluster.pods.default_start_seconds = 20
+        config = configure_router(cluster, image="router:next")
+        cluster.apply(config)
+        cluster.run(5)  # the old controller sees the new image first
+        restart_without_records(cluster, graphs)
+        assert watch(cluster, config, "blue", host("g"), seconds=60) == {"v2"}
+
+
+@DIRECT_AND_NESTED
+@pytest.mark.parametrize("header", ["added", "added before a crash", "configured"])
+def test_a_graph_refuses_a_tag_until_all_routers_forward_its_header(graphs, header):
+    untagged = service(percent=10)
+    del untagged["metadata"]["annotations"]["serving.kserve.io/enable-tag-routing"]
+    with start(untagged, *graphs) as cluster:
+        cluster.run(60)
+        cluster.pods.default_start_seconds = 20
+        cluster.apply(service(percent=10))
+        if header == "configured":
+            cluster.apply(configure_router(cluster, **PROPAGATED))
+        cluster.run(5)  # until the gateway has the refusal
+        if header == "added before a crash":
+            restart_without_records(cluster, graphs)
+        assert watch(cluster, service(percent=10), "blue", host("g")) == {"failed", "v2"}
+
+
 def test_kserves_router_is_judged_by_its_pods_and_not_by_the_config_map():
     with start(service(), service(percent=0), graph(at("m-incluster")), setup="beside") as cluster:
         assert measure(cluster, "stable", host("g")) == {"v1": 100}
-        ref = Ref(*CONFIG_MAP, "kserve", "inferenceservice-config")
-        config = copy.deepcopy(cluster.api.objects[ref])
-        router = json.loads(config["data"]["router"])
-        router["headers"] = {"propagate": ["Knative-Serving-Tag"]}
-        config["data"]["router"] = json.dumps(router)
-        config["metadata"] = {"name": ref.name, "namespace": ref.namespace}
+        config = configure_router(cluster, **PROPAGATED)
         assert "v1" not in watch(cluster, config, "blue", host("g"), seconds=30)
         edited = graph(at("m-incluster"))
         edited["spec"]["timeout"] = 30

@@ -12,7 +12,8 @@ from ingressctl.api.formats.mappings import get_mapping, get_text, list_items
 from ingressctl.api.formats.network import urls
 from ingressctl.api.kserve.inferenceservices import LATEST_TAG, InferenceService
 from ingressctl.api.kserve.recorded_mode import read_mode
-from ingressctl.api.refs import Raw, Ref
+from ingressctl.api.refs import Raw, Ref, ref_of
+from ingressctl.api.switches import Switch
 from ingressctl.core.calls import backends, callers
 from ingressctl.core.calls.backends import Identity
 from ingressctl.core.model import HeaderMatch, Rule
@@ -41,6 +42,8 @@ from ingressctl.sources.kserve.inferenceservice.tags import (
 from ingressctl.sources.kserve.inferenceservice.workloads import split_bypass, used_backends
 
 _AWAIT_TRANSFORMER = "wait until the earlier pods of the transformer have been replaced"
+_NO_STEP = "none"
+"""An empty record, which differs from the missing one of an earlier release."""
 
 
 class LostTag(Value, frozen=True):
@@ -65,11 +68,10 @@ def find_lost(graph: Raw, reader: Reader) -> Iterator[LostTag]:
 def guard(graph: Raw, reader: Reader, now: datetime) -> TagGuard:
     """Find the steps at which a route reads the tag header. Raises ConfigError.
 
-    The graph's status records them. A router's earlier pods cannot be read, so during an update
-    only a step in that record counts.
+    The graph's status records them, because a router's earlier pods cannot be read.
     """
     steps = router_headers.list_tagged_steps(graph, reader, with_routers=reader.snapshot.is_live)
-    recorded = get_text(graph, "status", "annotations", TAGGED_STEPS_ANNOTATION).split(",")
+    recorded = _read_record(graph)
     lost = [
         step
         for step in steps
@@ -77,6 +79,8 @@ def guard(graph: Raw, reader: Reader, now: datetime) -> TagGuard:
         or (_format_key(step) not in recorded and _is_updating(step, reader, now))
     ]
     record = ",".join(sorted({*map(_format_key, steps)} - {*map(_format_key, lost)}))
+    if reader.settings.controller.workloads.obeys_flags and reader.is_enabled(Switch.TAG_ROUTING):
+        record = record or _NO_STEP
 
     def build_rules(rule: Rule, provider: str) -> Iterator[Rule]:
         if reader.providers[provider].capabilities.issuperset(("header-match", "refusals")):
@@ -115,11 +119,34 @@ def _format_key(step: TaggedStep) -> str:
     return f"{step.service.namespace}/{step.service.name}:{step.header.lower()}"
 
 
+def _read_record(graph: Raw) -> set[str]:
+    return set(get_text(graph, "status", "annotations", TAGGED_STEPS_ANNOTATION).split(",")) - {""}
+
+
 def _is_updating(step: TaggedStep, reader: Reader, now: datetime) -> bool:
+    """Return whether a router on the way has earlier pods that may lose the step's tag."""
     graphs = map(reader.get_manifest, dict.fromkeys(call.ref for call in step.path))
     return reader.snapshot.is_live and any(
-        used_backends.has_earlier_routers(graph, reader, now) for graph in graphs if graph
+        used_backends.has_earlier_routers(graph, reader, now)
+        and not _is_unchanged(step, ref_of(graph), reader, now)
+        for graph in graphs
+        if graph
     )
+
+
+def _is_unchanged(step: TaggedStep, ref: Ref, reader: Reader, now: datetime) -> bool:
+    """Return whether the update of a graph's routers leaves the step's header and address alone.
+
+    A graph from an earlier release has no record, and the upgrade restarts its routers. That is
+    all the update does unless the graph was edited or gets the header from ingressctl.
+    """
+    graph = reader.get(ref) if reader.settings.controller.workloads.obeys_flags else None
+    if graph is None:  # KServe can update its routers before a loss is recorded
+        return False
+    if recorded := _read_record(graph):
+        return _format_key(step) in recorded
+    is_added = step.header.title() in router_headers.list_added_headers(graph, reader)
+    return not is_added and used_backends.is_settled(graph, reader, now)
 
 
 def _is_read(step: TaggedStep, reader: Reader) -> bool:

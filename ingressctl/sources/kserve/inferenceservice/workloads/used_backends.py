@@ -186,7 +186,7 @@ def _list_running_callers(
     local = map(ref_of, reader.list(INFERENCE_GRAPH, service.namespace) if is_installed else ())
     for ref in dict.fromkeys((*local, *(call.ref for call in found if call.kind == "graph"))):
         graph = reader.get(ref)
-        if graph and (ref in declared or not _is_settled(graph, reader, now)):
+        if graph and (ref in declared or not is_settled(graph, reader, now)):
             yield _read_router(graph, scope, now)._replace(is_declared=ref in declared)
 
     # A DomainMapping calls the service through its KIngress, which has the same name.
@@ -241,7 +241,7 @@ def _has_current_graph(router: Raw, config_maps: Iterable[Raw]) -> bool:
     return all(annotations_of(obj).get(GRAPH_CHECKSUM) == checksum for obj in config_maps)
 
 
-def _is_settled(graph: Raw, reader: Reader, now: datetime) -> bool:
+def is_settled(graph: Raw, reader: Reader, now: datetime) -> bool:
     """Return whether a graph's routers have all been serving its spec for the settle time."""
     ready = conditions.get_condition(get_mapping(graph, "status"), "Ready")
     if ready.get("status") != "True" or is_outdated(graph):

@@ -231,10 +231,15 @@ def test_check_tells_a_viewer_what_it_cannot_verify(shell):
     assert "permissions: no permission to create subjectaccessreviews" in finding["message"]
 
 
-def test_check_reports_a_permission_that_the_controller_lost(shell):
+def test_check_reports_each_permission_that_the_controller_lost(shell):
     shell.run("kubectl delete clusterrolebinding ingressctl-ingressctl-provider-envoy")
-    (finding,) = shell.check()
-    assert finding["message"] == (
-        "ServiceAccount ingressctl may not get, list, watch "
-        "endpointslices.discovery.k8s.io cluster-wide"
+    lost = (
+        "authorizationpolicies.security.istio.io",
+        "endpointslices.discovery.k8s.io",
+        "namespaces",
+        "networkpolicies.networking.k8s.io",
+        "peerauthentications.security.istio.io",
     )
+    assert [finding["message"] for finding in shell.check()] == [
+        f"ServiceAccount ingressctl may not get, list, watch {name} cluster-wide" for name in lost
+    ]

@@ -44,9 +44,11 @@ class Container(ContainerState):
             if time.monotonic() - started_at > BACKOFF_RESET_SECONDS:
                 backoff = INITIAL_BACKOFF
             self.last_state = self.state
-            self.set_waiting("CrashLoopBackOff", f"back-off {backoff:g}s restarting {self.name}")
-            await asyncio.sleep(backoff)
-            backoff = min(backoff * 2, MAX_BACKOFF)
+            if self.restarts:  # a kubelet makes the first restart at once
+                message = f"back-off {backoff:g}s restarting {self.name}"
+                self.set_waiting("CrashLoopBackOff", message)
+                await asyncio.sleep(backoff)
+                backoff = min(backoff * 2, MAX_BACKOFF)
             self.restarts += 1
             self.set_waiting("ContainerCreating")
 

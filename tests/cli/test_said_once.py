@@ -89,6 +89,8 @@ FLAGS = HintFlags(("-f", "a b.yaml"), ("--context", "prod"), "ml")
         ),
         ("see `ingressctl explain docs/a.md`", "see `ingressctl explain docs/a.md`"),
         ("ingressctl checks it", "ingressctl checks it"),
+        ("see kubectl -n ingressctl get pods",) * 2,
+        ("see kubectl -n ml-ingressctl describe pod a",) * 2,
     ],
 )
 def test_only_a_query_gets_the_files_and_every_command_the_cluster(line, completed):

@@ -16,7 +16,9 @@ _WORD = r"[^\s`]*[^\s`,;.:)]"
 _FLAGS = rf"(?: (?:-n|-o|--for) {_WORD}| --trace| --send| --watch| -A)*"
 _QUERY = rf"check|preview|(?:describe|get) {_WORD}|explain https?://{_WORD}|canary {_WORD} tags"
 _ON_CLUSTER = rf"probe|wait {_WORD}|canary {_WORD} (?:status|promote|abort)"
-_COMMAND = re.compile(rf"\bingressctl (?:(?P<query>{_QUERY})|{_ON_CLUSTER})(?![\w-]){_FLAGS}")
+_PROGRAM = r"(?<![\w/.=-])(?<!-n )(?<!--namespace )ingressctl"
+"""The program's name. The usual namespace has it too, as in ``kubectl -n ingressctl get pods``."""
+_COMMAND = re.compile(rf"{_PROGRAM} (?:(?P<query>{_QUERY})|{_ON_CLUSTER})(?![\w-]){_FLAGS}")
 _CLAUSE = re.compile(r"""(?:[^;'"]|'[^']*'|"[^"]*")*; """)
 _HINT = re.compile(r" *(?:help|notice): ")
 _CONTROLLER_FLAGS = (

@@ -76,7 +76,7 @@ def guard(graph: Raw, reader: Reader, now: datetime) -> TagGuard:
         step
         for step in steps
         if not _is_read(step, reader)
-        or (_format_key(step) not in recorded and _is_updating(step, reader, now))
+        or (_format_key(step) not in recorded and _may_lose_tag(step, reader, now))
     ]
     record = ",".join(sorted({*map(_format_key, steps)} - {*map(_format_key, lost)}))
     if reader.settings.controller.workloads.obeys_flags and reader.is_enabled(Switch.TAG_ROUTING):
@@ -123,7 +123,7 @@ def _read_record(graph: Raw) -> set[str]:
     return set(get_text(graph, "status", "annotations", TAGGED_STEPS_ANNOTATION).split(",")) - {""}
 
 
-def _is_updating(step: TaggedStep, reader: Reader, now: datetime) -> bool:
+def _may_lose_tag(step: TaggedStep, reader: Reader, now: datetime) -> bool:
     """Return whether a router on the way has earlier pods that may lose the step's tag."""
     graphs = map(reader.get_manifest, dict.fromkeys(call.ref for call in step.path))
     return reader.snapshot.is_live and any(

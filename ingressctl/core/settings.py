@@ -77,6 +77,8 @@ class Settings(Record, dict=True):
     """The kinds that the user of a command may not read."""
     lacks_prometheus: bool = False
     """Whether this process is a controller that has no server to query for rollout gates."""
+    has_released_plans: bool = False
+    """Whether `release-rollouts` has left the revisions to KServe, and no replica has run since."""
     rollout_gateways: tuple[str, ...] = ()
     """The Services (``namespace/name``) of Istio's or Kourier's gateways, if not the usual ones."""
     exported: frozenset[Ref] = frozenset()
@@ -93,7 +95,8 @@ class Settings(Record, dict=True):
     def controller(self) -> Controller:
         """The capabilities of the controllers that write the routes and the workloads."""
         release = self.kserve_release or releases.DEVELOPMENT
-        return describe(self.setup, release, has_rollouts="rollouts" in self.write)
+        has_rollouts = "rollouts" in self.write and not self.has_released_plans
+        return describe(self.setup, release, has_rollouts=has_rollouts)
 
     @property
     def has_only_rollouts(self) -> bool:

@@ -152,6 +152,7 @@ ingressctl check -f example.yaml --against none --write routes
 Fix: In Knative mode, add `rollouts` to the chart's `write` list; see
 docs/reference/rollouts-beside-kserve.md. In Standard mode, upgrade KServe to 0.20 or later, and let
 ingressctl write the routes. A plan also runs with `--write routes,workloads` in place of KServe.
+After `release-rollouts --outage`, start the controller; see docs/guides/deployers.md.
 """
 
 STABLE_REVISION_NOT_RESTORED = define(

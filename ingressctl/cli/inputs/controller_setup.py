@@ -267,6 +267,8 @@ def report(setup: ResolvedSetup, stated: Container[str], printer: Printer) -> No
     line = printer.setup_line
     line.setup = f"{_describe_role(setup)} ({source})"
     line.is_detected = setup.has_evidence
+    if setup.settings.has_released_plans:
+        line.add("release-rollouts has handed the plans in Knative mode back to KServe")
     line.shows_workloads = "workloads" in setup.settings.write
     if not setup.settings.controller.workloads.varies_by_release:
         return

@@ -129,6 +129,8 @@ class Resolver(Record):
                 settings = controllers.adopt_run_flags(settings, controller)
             if not self._previews_network_layer(setup, controller):
                 settings = replace(settings, ingress_classes=controller.ingress_classes)
+        if any(item.has_released_plans for item in platform.evidence):
+            settings = replace(settings, has_released_plans=True)
         has_evidence = setup.has_evidence or bool(platform.evidence)
         return replace(setup, settings=settings, has_evidence=has_evidence)
 

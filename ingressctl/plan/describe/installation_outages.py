@@ -2,9 +2,8 @@
 
 from collections.abc import Iterator
 
-from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.records import Record
-from ingressctl.api.refs import Raw, ref_of, uid_of
+from ingressctl.api.refs import ref_of
 from ingressctl.core.kinds import DEPLOYMENT
 from ingressctl.core.snapshot import Snapshot
 from ingressctl.core.source.permissions import OBJECTS, ROLLOUTS, WRITES
@@ -32,9 +31,9 @@ def _list_outages(namespace: str, snapshot: Snapshot, *, uses_gateway: bool) -> 
             continue
         labels = controllers.build_labels("gateway")
         for gateway in snapshot.list(DEPLOYMENT, controller.ref.namespace, labels):
-            if uses_gateway and _is_down(gateway):
+            if uses_gateway and controllers.is_down(gateway):
                 yield Outage(f"the gateway ({ref_of(gateway)}) has no ready pod, so requests fail")
-        if not _is_down(snapshot.get(controller.ref) or {}):
+        if not controllers.is_down(snapshot.get(controller.ref) or {}):
             continue
         problem = f"the controller ({controller.ref}) has no ready pod"
         if ROLLOUTS in controller.features and OBJECTS not in controller.features:
@@ -44,9 +43,3 @@ def _list_outages(namespace: str, snapshot: Snapshot, *, uses_gateway: bool) -> 
             if uses_gateway:
                 effect = "the gateway does not learn of new pods"
             yield Outage(f"{problem}, so the status is not updated and {effect}")
-
-
-def _is_down(deployment: Raw) -> bool:
-    """Return whether a stored Deployment is down. One from a file has no UID and no status."""
-    available = get_mapping(deployment, "status").get("availableReplicas")
-    return bool(uid_of(deployment)) and not available

@@ -8,7 +8,7 @@ from ingressctl.api.formats.mappings import get_list, get_mapping
 from ingressctl.api.knative import ingresses
 from ingressctl.api.kserve import kserve_controller
 from ingressctl.api.records import replace
-from ingressctl.api.refs import MAPPINGS, Raw, annotations_of, kind_of, labels_of, ref_of
+from ingressctl.api.refs import MAPPINGS, Raw, annotations_of, kind_of, labels_of, ref_of, uid_of
 from ingressctl.core.kinds import DEPLOYMENT
 from ingressctl.core.settings import Part, Settings
 from ingressctl.core.snapshot import Snapshot
@@ -66,6 +66,12 @@ def is_controller(obj: Raw) -> bool:
     """Return whether an object is a controller's Deployment."""
     has_labels = build_labels("controller").items() <= labels_of(obj).items()
     return has_labels and kind_of(obj) == DEPLOYMENT
+
+
+def is_down(deployment: Raw) -> bool:
+    """Return whether a stored Deployment is down. One from a file has no UID and no status."""
+    available = get_mapping(deployment, "status").get("availableReplicas")
+    return bool(uid_of(deployment)) and not available
 
 
 def find(snapshot: Snapshot) -> tuple[InstalledController, ...]:

@@ -5,7 +5,7 @@ namespace lacks them, so what the controllers have written to the services count
 """
 
 import re
-from collections.abc import Container, Iterable, Sequence
+from collections.abc import Container, Iterable, Iterator, Sequence
 from itertools import islice
 
 from ingressctl.api.formats.mappings import get_list, get_text
@@ -49,6 +49,8 @@ class Evidence(Record):
     controller: InstalledController | None = None
     has_rollouts: bool = False
     """Whether ingressctl also runs rollout plans on the revisions that KServe creates."""
+    has_released_plans: bool = False
+    """Whether `release-rollouts` has suspended those plans, until a replica runs again."""
 
 
 def detect(snapshot: Snapshot) -> Evidence | None:
@@ -58,6 +60,13 @@ def detect(snapshot: Snapshot) -> Evidence | None:
         for controller in controllers.find(snapshot)
         if overlay.is_live(snapshot.get(controller.ref) or {})
     ]
+    evidence = _detect_setup(snapshot, installed)
+    if evidence and evidence.has_rollouts and _has_released_plans(snapshot, installed):
+        return replace(evidence, has_released_plans=True)
+    return evidence
+
+
+def _detect_setup(snapshot: Snapshot, installed: Sequence[InstalledController]) -> Evidence | None:
     evidence = _detect_writers(snapshot, installed)
     steering = next(filter(steers_revisions, installed), None)
     if evidence and evidence.setup in ("ingressctl", "beside"):
@@ -72,10 +81,25 @@ def detect(snapshot: Snapshot) -> Evidence | None:
 
 
 def _find_steered_service(snapshot: Snapshot) -> Raw | None:
+    return next((obj for obj, _ in _iter_steered_services(snapshot)), None)
+
+
+def _iter_steered_services(snapshot: Snapshot) -> Iterator[tuple[Raw, rollouts.Progress]]:
     for obj in filter(overlay.is_live, snapshot.list(inferenceservices.KIND)):
         if (progress := rollouts.read_progress(obj)) and progress.kserve:
-            return obj
-    return None
+            yield obj, progress
+
+
+def _has_released_plans(snapshot: Snapshot, installed: Sequence[InstalledController]) -> bool:
+    """Return whether the pins were removed, and no controller runs that would restore them.
+
+    If the controller's Deployment cannot be read, a remaining pin counts as a sign that it runs.
+    """
+    deployments = [snapshot.get(item.ref) or {} for item in installed if steers_revisions(item)]
+    if not all(map(controllers.is_down, deployments)):
+        return False
+    are_unpinned = (progress.is_unpinned for _, progress in _iter_steered_services(snapshot))
+    return any(are_unpinned) if deployments else all(are_unpinned)
 
 
 def _detect_writers(

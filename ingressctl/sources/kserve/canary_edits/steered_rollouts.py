@@ -27,6 +27,8 @@ _REVERT = "put the earlier model in the spec, which needs no rollout"
 
 def find_component(service: InferenceService, reader: Reader) -> str:
     """Return the component whose revisions a controller steers by the service's plan, or ""."""
+    if reader.settings.has_released_plans:
+        return ""
     plan, progress = rollouts.read_plan(service.raw), rollouts.read_progress(service.raw)
     # A progress outlives its controller, so it is evidence only if Deployments cannot be listed.
     may_be_hidden = progress and progress.kserve and DEPLOYMENT not in reader.settings.listed

@@ -97,11 +97,12 @@ def _list_parts(namespace: str, context: KServeContext) -> set[str]:
             WORKLOADS: settings.manages_workloads,
         }
         return {part for part, is_on in flags.items() if is_on}
+    parts = (WORKLOADS,) if settings.has_released_plans else (ROLLOUTS, WORKLOADS)
     return {
         part
         for controller in installation.controllers
         if not controller.namespaces or namespace in controller.namespaces
-        for part in (ROLLOUTS, WORKLOADS)
+        for part in parts
         if controller.features >= {WRITES, part}
     }
 

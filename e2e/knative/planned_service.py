@@ -42,7 +42,12 @@ class PlannedService:
         return dict(client.get(self._bed, "isvc", self.name))
 
     def commit(self, version: str) -> None:
-        """Apply a model, which starts unless `kill_canary` was called for it."""
+        """Apply a model, and have KServe act on it."""
+        manifests.apply(self._bed, [self.build(version)])
+        self.reconcile()
+
+    def build(self, version: str) -> Object:
+        """Return the manifest of a model, which starts unless `kill_canary` was called for it."""
         marker = self._bed.folder / f"{self.name}-{version}.dead"
         script = f"test ! -e {marker} && exec {sys.executable} -m e2e.pods.images.echo"
         container = client.build_container(
@@ -52,14 +57,12 @@ class PlannedService:
             "serving.kserve.io/deploymentMode": "Knative",
             rollouts.PLAN_ANNOTATION: PLAN,
         }
-        service = {
+        return {
             "apiVersion": "serving.kserve.io/v1beta1",
             "kind": "InferenceService",
             "metadata": {"name": self.name, "namespace": NAMESPACE, "annotations": annotations},
             "spec": {"predictor": {"containers": [container]}},
         }
-        manifests.apply(self._bed, [service])
-        self.reconcile()
 
     def reconcile(self) -> None:
         """Write the Knative Service as KServe does, and copy its latest revisions to the status."""

@@ -4,6 +4,7 @@ The rollouts-only chart runs in pods, with its own roles, webhooks and hook. KSe
 `main/test_main_pins.py` has the abort and the crash.
 """
 
+import json
 import re
 import time
 from concurrent.futures import ThreadPoolExecutor
@@ -97,6 +98,41 @@ def test_without_the_webhook_a_pin_holds_and_other_routes_work(bed, shell, servi
     assert service.sample() == {"one", "two"}
     bed.kubectl("delete", "ksvc", "unplanned", "-n", NAMESPACE)
     shell.run(START_CONTROLLER)
+
+
+def check_and_commit(bed, shell, service, version):
+    """Apply a model that `check` passes, wait for its revision, and return the report."""
+    (shell.folder / "model.json").write_text(json.dumps(service.build(version)))
+    report = shell.run("ingressctl check -f model.json")
+    assert "IC7206" not in report, "no rollout starts"
+    service.commit(version)
+
+    def is_loaded():
+        stored = client.get(bed, "ksvc", service.predictor)
+        status = stored["status"]
+        is_current = status["observedGeneration"] == stored["metadata"]["generation"]
+        return is_current and client.is_ready(stored)
+
+    client.wait_until(f"version {version}", is_loaded)
+    service.reconcile()
+    return report
+
+
+def test_check_passes_fixes_during_an_outage_and_prints_the_patch_for_a_hold(bed, shell, service):
+    shell.run(STOP_CONTROLLER)
+    run_beside_kserve(shell, service, "ingressctl release-rollouts --outage")
+    check_released(bed, service)
+    service.wait_for_versions("one")
+
+    report = check_and_commit(bed, shell, service, "three")
+    assert service.sample() == {"one"}
+    shell.run(re.search(r"kubectl patch isvc .*'", report)[0])
+    service.reconcile()
+    service.wait_for_versions("three", never="two")
+
+    assert "IC7219" not in check_and_commit(bed, shell, service, "four")
+    service.wait_for_versions("four", never="two")
+    shell.run(START_CONTROLLER + INSTALL_ROLLOUTS)
 
 
 def test_an_uninstall_leaves_all_traffic_on_the_last_accepted_model(bed, shell, service):

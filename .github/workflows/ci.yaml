@@ -22,7 +22,7 @@ jobs:
   verify:
     name: make ${{ matrix.targets }} (Python ${{ matrix.python }})
     runs-on: ubuntu-24.04
-    timeout-minutes: 45
+    timeout-minutes: ${{ matrix.targets == 'test-slow' && 75 || 45 }}
     strategy:
       fail-fast: false
       matrix:

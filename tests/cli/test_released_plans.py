@@ -10,7 +10,7 @@ from ingressctl.api.formats.selectors import EVERYTHING
 from ingressctl.api.kserve import rollout_holds
 from ingressctl.cluster.rollouts import release_hook
 from tests.cli.cli_runner import run
-from tests.cli.test_rollouts_beside_kserve import ROLLOUTS, load, set_version, write
+from tests.cli.rollout_states import ROLLOUTS, load, set_version, write
 from tests.simulator.api import Client
 from tests.simulator.kserve.rollouts import start
 from tests.unit.plan.installation.objects import controller

@@ -4,7 +4,6 @@ import copy
 import json
 import re
 import shlex
-from functools import cache
 
 import pytest
 import yaml
@@ -22,16 +21,15 @@ from ingressctl.reconcile.admission import decisions
 from ingressctl.sources.kserve.canary_edits import actions
 from ingressctl.sources.kserve.rollouts import served_state
 from tests.cli.cli_runner import run
+from tests.cli.rollout_states import ROLLOUTS, load, set_version, write
 from tests.refused_edits import allow_edit
 from tests.simulator.comparisons import WRONG
 from tests.simulator.kserve.rollouts import start
 from tests.simulator.manifests import PREREQUISITES, SERVICE
 from tests.unit.plan.describe import owner_chains
-from tests.unit.plan.installation.objects import controller
 
 STEPS = "steps: [{weight: 10, pause: 5m}, {weight: 100}]"
 COMPARED = f"{STEPS}\ncompare: {{configMap: requests}}"
-ROLLOUTS = ("--beside=kserve", "--write=rollouts")
 SETUPS = [("--setup", "rollouts"), ("--setup", "beside", "--write", "routes,rollouts")]
 
 
@@ -46,11 +44,6 @@ def build_service(model, plan=STEPS, annotations=(), **fields):
         "metadata": {"name": "iris", "namespace": "demo", "annotations": annotations},
         "spec": {"predictor": predictor | fields},
     }
-
-
-def write(path, *objects):
-    path.write_text(yaml.safe_dump_all(json.loads(json.dumps(objects))))
-    return path
 
 
 def preview(tmp_path, base, edit, *flags):
@@ -103,38 +96,6 @@ def test_the_project_file_names_the_set_up(tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
     (tmp_path / ".ingressctl.yaml").write_text("controller: {setup: rollouts}")
     assert "0% -> 10%" in preview(tmp_path, [build_service(1)], build_service(2))
-
-
-@cache
-def record_states():
-    """Return the cluster's objects and the manifest at each stage of a history."""
-
-    def save(name):
-        states[name] = copy.deepcopy((list(team.cluster.api.objects.values()), team.build()))
-
-    states = {}
-    with start() as team:
-        team.ship_good()
-        save("rest")
-        team.start_good()
-        team.cluster.run(3)
-        save("step")
-        team.ship_wrong()
-        save("rejected")
-    return states
-
-
-def load(name, *flags):
-    objects, manifest = copy.deepcopy(record_states()[name])
-    if flags:
-        objects.append(controller(*flags))
-        objects[-1]["metadata"]["uid"] = "controller"
-    return objects, manifest
-
-
-def set_version(manifest, version):
-    manifest["spec"]["predictor"]["model"]["env"][0]["value"] = version
-    return manifest
 
 
 @pytest.mark.parametrize(

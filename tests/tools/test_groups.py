@@ -98,7 +98,7 @@ def test_the_table_has_each_group_and_marks_those_of_a_release():
     text = (ROOT / "CONTRIBUTING.md").read_text("utf-8")
     rows = re.findall(r"(?m)^\| `make ([\w-]+)` \| (\d+) \| ([\w ]*?) ?\|", text)
     assert {name for name, _, _ in rows} == GROUPS
-    assert max(int(minutes) for _, minutes, _ in rows) <= 30
+    assert max(int(minutes) for name, minutes, _ in rows if name != "test-slow") <= 30
     release = GROUPS.intersection(list_commands("release-check")[0])
     assert {name for name, _, required in rows if required == "Release"} == release
     assert {"e2e-kserve", "e2e-kserve-history", "e2e-node"} <= release

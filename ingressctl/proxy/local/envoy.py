@@ -12,6 +12,7 @@ import shutil
 import socket
 import sys
 import tempfile
+from collections import deque
 from collections.abc import Callable, Iterator
 from importlib import metadata
 from pathlib import Path
@@ -27,6 +28,9 @@ STOP_TIMEOUT_SECONDS = 3.0
 
 MAX_LINE_BYTES = 1 << 20
 """Enough for the access log entry of the largest headers that Envoy accepts, escaped as JSON."""
+
+_claimed_ports: deque[int] = deque(maxlen=1000)
+"""The latest results of `claim_port`. The kernel may offer one again until its server binds it."""
 
 
 class EnvoyError(Exception):
@@ -75,7 +79,15 @@ def _is_script(path: str) -> bool:
 
 
 def claim_port(port: int, address: str = "127.0.0.1", *, flag: str = "--port") -> int:
-    """Return `port` if it is free, or any free port if it is 0. Raises EnvoyError."""
+    """Return `port` if it is free, or a free and unclaimed port if it is 0. Raises EnvoyError."""
+    claimed = _probe_port(port, address, flag)
+    while not port and claimed in _claimed_ports:
+        claimed = _probe_port(port, address, flag)
+    _claimed_ports.append(claimed)
+    return claimed
+
+
+def _probe_port(port: int, address: str, flag: str) -> int:
     family = socket.AF_INET6 if ":" in address else socket.AF_INET
     with socket.socket(family) as probe:
         probe.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)

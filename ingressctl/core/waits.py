@@ -15,6 +15,7 @@ time, which the client measures, so the clock of the controller's own node does 
 | Envoy Gateway enforces a SecurityPolicy | The creation of its first route | `DRAIN_SECONDS` |
 | DNS caches drop a previous ingress class | The KIngress's Ready condition | `DNS_SECONDS` |
 | DNS caches drop an alias's previous gateway | The alias's last write | `DNS_SECONDS` |
+| A graph's old routers have reloaded it | The last write of its ConfigMap | `MOUNT_SECONDS` |
 | A handover gives up on missing pods | The condition TrafficSettled | `HANDOVER_SECONDS` |
 """
 
@@ -41,6 +42,8 @@ LINGER_SECONDS = 60.0
 DNS_SECONDS = 60.0
 DRAIN_SECONDS = 75.0
 """Envoy Gateway's default drain time of 60 seconds, and a margin for loading the listener."""
+MOUNT_SECONDS = 120.0
+"""The kubelet refreshes a mounted ConfigMap within 90 seconds, and the reader has to notice."""
 HANDOVER_SECONDS = 300.0
 """Old pods may occupy the GPUs that their successors need, so they cannot wait forever."""
 

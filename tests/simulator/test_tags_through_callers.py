@@ -10,6 +10,7 @@ import pytest
 from ingressctl.api.refs import Ref
 from ingressctl.core.kinds import CONFIG_MAP, SERVICE
 from ingressctl.core.status.route_status import TAGGED_STEPS_ANNOTATION
+from ingressctl.core.waits import MOUNT_SECONDS
 from tests.simulator import installations
 from tests.simulator.cluster import Cluster
 from tests.simulator.kserve.cluster import KServeCluster
@@ -189,8 +190,9 @@ def test_a_graph_refuses_a_new_canarys_tag_until_its_routers_have_moved_to_the_a
         assert watch(cluster, edited, "blue", host("g")) == {"v2"}
 
 
-def restart_without_records(cluster, graphs):
+def restart_without_records(cluster, graphs, *edits):
     cluster.crash()
+    cluster.apply(*edits)
     for obj in graphs:
         del cluster.get(obj)["status"]["annotations"][TAGGED_STEPS_ANNOTATION]
     cluster.start()
@@ -215,6 +217,32 @@ def test_a_tag_passes_the_routers_that_an_upgrade_replaces(graphs, setup):
         cluster.run(5)  # the old controller sees the new image first
         restart_without_records(cluster, graphs)
         assert watch(cluster, config, "blue", host("g"), seconds=60) == {"v2"}
+
+
+@DIRECT_AND_NESTED
+@pytest.mark.parametrize("state", ["stuck", "edited during the restart"])
+def test_a_tag_passes_the_routers_of_an_unsettled_graph_during_an_upgrade(graphs, state):
+    edited = copy.deepcopy(graphs[0])
+    edited["spec"]["timeout"] = 30
+    with start(service(), service(percent=10), *graphs) as cluster:
+        cluster.apply(configure_router(cluster, **PROPAGATED))
+        cluster.run(60)
+        cluster.pods.default_start_seconds = 1000
+        cluster.apply(edited if state == "stuck" else configure_router(cluster, image="router:2"))
+        cluster.run(MOUNT_SECONDS)
+        restart_without_records(cluster, graphs, edited)
+        assert watch(cluster, edited, "blue", host("g"), seconds=30) == {"v2"}
+
+
+def test_an_upgrade_lets_no_tag_reach_the_routers_that_were_just_moved_to_the_alias():
+    with start(service(), service(percent=10), graph(at("m-predictor"))) as cluster:
+        cluster.apply(configure_router(cluster, **PROPAGATED))
+        cluster.run(MOUNT_SECONDS)
+        cluster.pods.default_start_seconds = 20
+        cluster.apply(graph())
+        cluster.run(5)
+        restart_without_records(cluster, [graph()])
+        assert watch(cluster, graph(), "blue", host("g")) == {"failed", "v2"}
 
 
 @DIRECT_AND_NESTED

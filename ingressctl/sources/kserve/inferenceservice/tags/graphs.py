@@ -138,7 +138,7 @@ def _is_unchanged(step: TaggedStep, ref: Ref, reader: Reader, now: datetime) -> 
     """Return whether the update of a graph's routers leaves the step's header and address alone.
 
     A graph from an earlier release has no record, and the upgrade restarts its routers. That is
-    all the update does unless the graph was edited or gets the header from ingressctl.
+    all the update does unless the graph was just edited or gets the header from ingressctl.
     """
     graph = reader.get(ref) if reader.settings.controller.workloads.obeys_flags else None
     if graph is None:  # KServe can update its routers before a loss is recorded
@@ -146,7 +146,7 @@ def _is_unchanged(step: TaggedStep, ref: Ref, reader: Reader, now: datetime) -> 
     if recorded := _read_record(graph):
         return _format_key(step) in recorded
     is_added = step.header.title() in router_headers.list_added_headers(graph, reader)
-    return not is_added and used_backends.is_settled(graph, reader, now)
+    return not is_added and used_backends.has_one_version(graph, reader, now)
 
 
 def _is_read(step: TaggedStep, reader: Reader) -> bool:

@@ -186,7 +186,7 @@ def _list_running_callers(
     local = map(ref_of, reader.list(INFERENCE_GRAPH, service.namespace) if is_installed else ())
     for ref in dict.fromkeys((*local, *(call.ref for call in found if call.kind == "graph"))):
         graph = reader.get(ref)
-        if graph and (ref in declared or not is_settled(graph, reader, now)):
+        if graph and (ref in declared or not _is_settled(graph, reader, now)):
             yield _read_router(graph, scope, now)._replace(is_declared=ref in declared)
 
     # A DomainMapping calls the service through its KIngress, which has the same name.
@@ -229,6 +229,19 @@ def has_earlier_routers(graph: Raw, reader: Reader, now: datetime) -> bool:
     )
 
 
+def has_one_version(graph: Raw, reader: Reader, now: datetime) -> bool:
+    """Return whether all routers, even those of an earlier template, have the stored graph.
+
+    A router reloads a mounted graph, so that also holds while an update is stuck.
+    """
+    if _is_settled(graph, reader, now):
+        return True
+    times = list(map(managed_fields.get_last_write_time, _list_router_parts(graph, reader)[1]))
+    return bool(times) and all(
+        time and not waits.wait(waits.MOUNT_SECONDS, time, reader, now) for time in times
+    )
+
+
 def _read_router(graph: Raw, scope: ServiceScope, now: datetime) -> _RunningCaller:
     objects = list(chain(*_list_router_parts(graph, scope.reader)))
     is_updating = has_earlier_routers(graph, scope.reader, now)
@@ -241,7 +254,7 @@ def _has_current_graph(router: Raw, config_maps: Iterable[Raw]) -> bool:
     return all(annotations_of(obj).get(GRAPH_CHECKSUM) == checksum for obj in config_maps)
 
 
-def is_settled(graph: Raw, reader: Reader, now: datetime) -> bool:
+def _is_settled(graph: Raw, reader: Reader, now: datetime) -> bool:
     """Return whether a graph's routers have all been serving its spec for the settle time."""
     ready = conditions.get_condition(get_mapping(graph, "status"), "Ready")
     if ready.get("status") != "True" or is_outdated(graph):

@@ -2,17 +2,21 @@
 
 import json
 from functools import cache
+from time import monotonic
 from typing import NamedTuple
+from unittest import mock
 
 import pytest
 
 from ingressctl.api.formats.selectors import EVERYTHING
-from ingressctl.api.kserve import rollout_holds
+from ingressctl.api.kserve import rollout_holds, rollouts
 from ingressctl.cluster.rollouts import release_hook
+from tests.apiserver.threaded import ThreadedApiServer
 from tests.cli.cli_runner import run
 from tests.cli.rollout_states import ROLLOUTS, load, set_version, write
 from tests.simulator.api import Client
 from tests.simulator.kserve.rollouts import start
+from tests.simulator.manifests import SERVICE
 from tests.unit.plan.installation.objects import controller
 
 WITH_ROUTES = ("--beside=kserve", "--write=routes,rollouts")
@@ -27,6 +31,22 @@ class Outage(NamedTuple):
     is_fix_served: bool
 
 
+def release(cluster):
+    cluster.crash()
+    client = Client(cluster.api, lambda: 0.5)
+    releases = cluster.loop.create_task(release_hook.release_all(client, (), EVERYTHING))
+    cluster.run(60)
+    assert [item.has_failed for item in releases.result()] == [False]
+
+
+def deploy_fix(team):
+    """Apply a new model and end the hold, while no webhook runs."""
+    fix = set_version(team.build(), "fix")
+    team.allowed.add("fix")
+    team.cluster.api.put(rollout_holds.with_hold(fix, "predictor", None, ""))
+    team.cluster.run(60)
+
+
 @cache
 def record_outage(state):
     """Stop the controller, release its plans, and observe what KServe does with a new model."""
@@ -35,11 +55,7 @@ def record_outage(state):
         if state == "rejected":
             team.ship_wrong()
         cluster = team.cluster
-        cluster.crash()
-        client = Client(cluster.api, lambda: 0.5)
-        releases = cluster.loop.create_task(release_hook.release_all(client, (), EVERYTHING))
-        cluster.run(60)
-        assert [item.has_failed for item in releases.result()] == [False]
+        release(cluster)
         objects = json.loads(json.dumps(list(cluster.api.objects.values())))
 
         fix = set_version(team.build(), "fix")
@@ -102,3 +118,102 @@ def test_check_of_the_cluster_prints_the_patch_that_ends_a_hold(api, tmp_path):
     api.manifests += [*record_outage("rejected").objects, *install(ROLLOUTS)]
     kubeconfig = api.kubeconfig(tmp_path / "config", namespace="team-a")
     assert '{"canaryTrafficPercent":null}' in run("check", "--kubeconfig", kubeconfig).out
+
+
+class WritableApiServer(ThreadedApiServer):
+    async def _dispatch(self, info):
+        response = await super()._dispatch(info)
+        if info.request.method == "PATCH":
+            self.store({"type": "MODIFIED", "object": json.loads(response.body)})
+        return response
+
+
+def run_canary(team, tmp_path, *arguments, flags=ROLLOUTS):
+    """Run the command on a copy of the cluster, and then make its writes in the cluster."""
+    cluster = team.cluster
+    with mock.patch("time.monotonic", monotonic), WritableApiServer() as api:  # the real clock
+        api.groups += ("serving.knative.dev",)
+        api.manifests += json.loads(json.dumps([*cluster.api.objects.values(), *install(flags)]))
+        kubeconfig = api.kubeconfig(tmp_path / "config", namespace=SERVICE.namespace)
+        result = run("canary", SERVICE.name, *arguments, "--kubeconfig", kubeconfig)
+        edited = next(obj for obj in api.manifests if obj["kind"] == SERVICE.kind)
+    assert edited["metadata"]["annotations"] == team.stored["metadata"]["annotations"]
+    cluster.api.put({**team.stored, "spec": edited["spec"]})
+    cluster.api.set_status(team.stored, edited["status"], "ingressctl-canary")
+    cluster.run(60)
+    return result
+
+
+def restart(team):
+    """Start the controller, and return every model that gets traffic afterwards."""
+    team.cluster.start()
+    reached = set()
+    for _ in range(300):
+        team.cluster.run(2)
+        reached |= team.reached
+    return reached
+
+
+@pytest.mark.parametrize("flags", [ROLLOUTS, HIDDEN])
+def test_an_abort_of_a_held_model_outlasts_the_outage(tmp_path, flags):
+    with start() as team:
+        team.start_good()
+        release(team.cluster)
+        result = run_canary(team, tmp_path, "abort", flags=flags)
+        assert (result.code, "warning" in result.err) == (0, False), result.err
+        assert "(unchanged)" not in result.out
+        assert "(unchanged)" in run_canary(team, tmp_path, "abort", flags=flags).out
+        assert restart(team) == {"v1"}
+        assert team.progress.phase == "RolledBack"
+
+
+@pytest.mark.parametrize("history", ["ship_good", "start_good", "ship_wrong"])
+def test_an_abort_takes_back_a_model_that_no_controller_has_seen(tmp_path, history):
+    with start() as team:
+        getattr(team, history)()
+        stable = "v2" if history == "ship_good" else "v1"
+        release(team.cluster)
+        deploy_fix(team)
+        assert team.reached == {"fix"}
+        result = run_canary(team, tmp_path, "abort", "--timeout=1s")
+        assert "the abort is saved" in result.err  # nothing acts on the copy
+        assert team.reached == {stable}
+        assert restart(team) == {stable}
+        assert (team.progress.phase, team.percent_field) == ("RolledBack", None)
+
+
+def test_a_later_abort_keeps_the_verdict_of_an_earlier_one(tmp_path):
+    with start() as team:
+        team.start_good()
+        release(team.cluster)
+        run_canary(team, tmp_path, "abort")
+        deploy_fix(team)
+        run_canary(team, tmp_path, "abort", "--timeout=1s")
+        restart(team)
+        team.commit()
+        team.cluster.run(600)
+        assert (team.progress.phase, team.reached) == ("RolledBack", {"v1"})
+
+
+def test_set_and_promote_move_the_traffic_of_a_fix(tmp_path):
+    with start() as team:
+        team.ship_wrong()
+        release(team.cluster)
+        team.allowed.add("fix")
+        fix = set_version(team.build(), "fix")
+        team.cluster.api.put(rollout_holds.with_hold(fix, "predictor", 0, ""))
+        team.cluster.run(60)
+        assert "once the controller runs again" in run_canary(team, tmp_path, "set", "20").err
+        assert team.shares == {"v1": 80, "fix": 20}
+        result = run_canary(team, tmp_path, "promote")
+        assert (result.code, "was rolled back" in result.err) == (0, False)
+        assert team.reached == restart(team) == {"fix"}
+
+
+@pytest.mark.parametrize("action", ["abort", "promote"])
+def test_a_manifest_keeps_its_plan_during_an_outage(tmp_path, action):
+    outage = record_outage("rejected")
+    objects = [*outage.objects, *install(ROLLOUTS)]
+    result = run_on(tmp_path, objects, outage.fix, "canary", SERVICE.name, action)
+    assert (result.code, "without -f" in result.err) == (2, True)
+    assert rollouts.PLAN_ANNOTATION in (tmp_path / "fix.yaml").read_text()

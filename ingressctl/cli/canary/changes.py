@@ -313,7 +313,7 @@ def _get_edit_inputs(obj: Raw) -> tuple[object, ...]:
 
 def report(target: Target, edit: Edit, output_format: str, printer: Printer) -> None:
     """Print the result of a saved edit."""
-    changed = edit.obj != target.obj
+    changed = edit.obj != target.obj or bool(edit.verdict)
     if output_format == "text":
         suffix = "" if changed else " (unchanged)"
         printer.print_lines([f"{target.ref}: {edit.summary}{suffix}"])

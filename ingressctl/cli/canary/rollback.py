@@ -4,6 +4,7 @@ from collections.abc import Iterator
 
 import typer
 
+from ingressctl.api.formats.merge_patch import apply_merge_patch
 from ingressctl.api.kserve import rollouts
 from ingressctl.api.kserve.pins import rollout_pins
 from ingressctl.api.kserve.rollouts import PLAN_ANNOTATION, Progress
@@ -31,6 +32,8 @@ def find_aborted(before: Raw, after: Raw) -> Progress | None:
 
 def record(target: Target, edit: Edit, cluster: options.BaselineFlags, printer: Printer) -> None:
     """Mark the rollout as aborted, in case a sync restores the plan before the controller acts."""
+    if edit.verdict:
+        _save_verdict(target, edit, cluster, printer)
     aborted = find_aborted(target.obj, edit.obj)
     if aborted is None:
         return
@@ -47,6 +50,19 @@ def record(target: Target, edit: Edit, cluster: options.BaselineFlags, printer: 
     except CommandError as error:  # the edit is saved, and the controller records it too
         cause = error.problems[0].cause
         printer.info(f"notice: a sync undoes the abort until the controller has seen it: {cause}")
+
+
+def _save_verdict(
+    target: Target, edit: Edit, cluster: options.BaselineFlags, printer: Printer
+) -> None:
+    def transform(live: Raw) -> Raw:
+        return apply_merge_patch(live, {"status": {"annotations": edit.verdict}})
+
+    try:
+        storage.save_to_cluster(target.ref, transform, cluster, is_status=True)
+    except CommandError as error:  # the traffic moves anyway
+        cause = error.problems[0].cause
+        printer.info(f"notice: revert the model before the controller returns to start it: {cause}")
 
 
 def wait(

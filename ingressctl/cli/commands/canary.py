@@ -228,7 +228,8 @@ def _edit(
         if cluster is None:
             file = service.context.overlay.origins[service.ref].file
             printer.info(f"notice: edited {file}; traffic changes once you apply it")
-    if request.action == "abort" and cluster is not None and rollouts.read_progress(service.obj):
+    has_rollout = edit.verdict or rollouts.read_progress(service.obj)
+    if request.action == "abort" and cluster is not None and has_rollout:
         rollback.record(service, edit, cluster, printer)
         changes.check_effective(service, edit)
         rollback.wait(service, edit, cluster, printer, seconds or rollback.DEFAULT_TIMEOUT_SECONDS)

@@ -53,6 +53,8 @@ class Edit(Record):
     """The promoted canary, if its share would fall to the old model without the earlier stages."""
     stable_revisions: Mapping[str, str] = {}
     """After a rollback in Knative mode, the revision that gets each component's traffic."""
+    verdict: Mapping[str, str] = {}
+    """The status annotations that record an abort for a controller that is not running."""
 
 
 def format_split(weights: Mapping[str, int]) -> str:

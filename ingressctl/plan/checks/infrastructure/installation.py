@@ -158,8 +158,7 @@ def _check_prometheus(installation: Installation, context: CheckContext) -> Iter
 
 
 def _check_available(ref: Ref, context: CheckContext) -> Iterator[Finding]:
-    status = (context.base.get(ref) or {}).get("status") or {}
-    if not status.get("availableReplicas"):
+    if controllers.is_down(context.base.get(ref) or {}):
         yield Finding.of(codes.COMPONENT_NOT_AVAILABLE, ref, name=ref.name, namespace=ref.namespace)
 
 

@@ -11,17 +11,22 @@ from ingressctl.api.refs import Raw, annotations_of
 from ingressctl.core.controllers import remedies
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.canary_edits import CanaryError, Edit, Request
-from ingressctl.sources.kserve.canary_edits import knative_mode, standard_mode
-from ingressctl.sources.kserve.common import configuration, deployment_modes, release_gaps
+from ingressctl.sources.kserve.canary_edits import knative_mode, outage_edits, standard_mode
+from ingressctl.sources.kserve.common import (
+    configuration,
+    deployment_modes,
+    release_gaps,
+    released_plans,
+)
 from ingressctl.sources.kserve.edit_rules import rules
 
 
 def apply(obj: Raw, request: Request, *, stored: Raw, reader: Reader) -> Edit:
     """Return an edited copy of an InferenceService. Raises CanaryError."""
-    edit, progress = (
-        _edit(obj, request, InferenceService(stored), reader),
-        rollouts.read_progress(stored),
-    )
+    if released_plans.is_released(stored, reader.settings):
+        stored = outage_edits.drop_outdated(stored, reader)
+    edit = _edit(obj, request, InferenceService(stored), reader)
+    progress = rollouts.read_progress(stored)
     if request.action == "promote" and rollouts.has_plan_or_state(stored):
         edit = replace(edit, obj=rules.allow_promotion(edit.obj, stored, reader))
     overload = progress.describe_overload() if progress and request.action == "abort" else ""

@@ -12,7 +12,13 @@ from ingressctl.api.traffic import FULL_PERCENT
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source import canary_weights
 from ingressctl.core.source.canary_edits import CanaryError, Edit, Request
-from ingressctl.sources.kserve.canary_edits import overrides, rollback_target, steered_rollouts
+from ingressctl.sources.kserve.canary_edits import (
+    outage_edits,
+    overrides,
+    rollback_target,
+    steered_rollouts,
+)
+from ingressctl.sources.kserve.common import released_plans
 from ingressctl.sources.kserve.inferenceservice.status.revisions import get_percent, holds_traffic
 from ingressctl.sources.kserve.inferenceservice.workloads.knative_traffic import LATEST
 
@@ -42,7 +48,8 @@ def apply(obj: Raw, service: InferenceService, request: Request, reader: Reader)
         return _check_lag(edit, service, names, reader)
     for word in request.words:
         canary_weights.resolve_name(word, (LATEST,))
-    steered = steered_rollouts.find_component(service, reader)
+    is_released = _is_released(service, request, reader)
+    steered = "" if is_released else steered_rollouts.find_component(service, reader.settings)
     if steered and request.component in ("", steered):
         return steered_rollouts.apply(obj, service, steered, request, reader)
     if request.action == "abort":
@@ -61,6 +68,11 @@ def apply(obj: Raw, service: InferenceService, request: Request, reader: Reader)
     return _promote(obj, service, active, request, reader)
 
 
+def _is_released(service: InferenceService, request: Request, reader: Reader) -> bool:
+    """Return whether the edit is to a service in the cluster whose plan is suspended."""
+    return request.deployed is None and released_plans.is_released(service.raw, reader.settings)
+
+
 def _promote(
     obj: Raw, service: InferenceService, active: Sequence[str], request: Request, reader: Reader
 ) -> Edit:
@@ -75,6 +87,8 @@ def _promote(
     if progress and progress.canary in active and (risk := overrides.describe_risk(progress)):
         warning = f"canary {LATEST} ({progress.canary}) {risk}"
         edit = Edit(edit.obj, edit.summary, (warning, *edit.warnings))
+    if _is_released(service, request, reader):
+        return edit
     return overrides.remove_plan(edit, service, active)
 
 
@@ -116,7 +130,11 @@ def _abort(
             )
     if _is_deployed(service) and not any(target.revision for target in targets.values()):
         raise CanaryError(_NO_REVISION.format(" or ".join(names)), _RESTORE_MODEL)
-    edit = overrides.remove_plan(_with_percent(obj, names, 0), service, names)
+    edit = _with_percent(obj, names, 0)
+    if _is_released(service, request, reader):
+        edit = outage_edits.add_verdict(edit, names, reader)
+    else:
+        edit = overrides.remove_plan(edit, service, names)
     for name in names:
         edit = _add_rollback_target(edit, service, name, request, reader)
     return edit
@@ -179,17 +197,18 @@ def _set(
         raise CanaryError(f"{' and '.join(names)} have canaries", "choose one with --component")
     # Stored progress shows that the controller runs the plan, whatever flags this command has.
     runs_plans = "workloads" in reader.settings.write or reader.settings.controller.drives_revisions
-    if runs_plans or rollouts.read_progress(service.raw):
+    is_released = _is_released(service, request, reader)
+    if (runs_plans or rollouts.read_progress(service.raw)) and not is_released:
         overrides.require_manual_weights(service, names)
     current = {LATEST: get_percent(service.raw, names[0])}
     changed = canary_weights.resolve(request.words, current, PREVIOUS_TAG, request.command)
     edit = _with_percent(obj, names, (current | changed)[LATEST])
     if not overrides.is_planned(service, names):
         return edit
-    warning = (
-        "the rollout plan overrides this weight if the controller has --write routes,workloads"
-    )
-    return Edit(edit.obj, edit.summary, (warning,))
+    when = "if the controller has --write routes,workloads"
+    if reader.settings.has_released_plans:
+        when = "once the controller runs again"
+    return Edit(edit.obj, edit.summary, (f"the rollout plan overrides this weight {when}",))
 
 
 def _check_lag(edit: Edit, service: InferenceService, names: Sequence[str], reader: Reader) -> Edit:

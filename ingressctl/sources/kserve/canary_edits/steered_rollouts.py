@@ -14,6 +14,7 @@ from ingressctl.api.kserve.rollouts import Progress
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, uid_of
 from ingressctl.core.kinds import DEPLOYMENT
+from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.canary_edits import CanaryError, Edit, Request
 from ingressctl.core.status import route_status
@@ -25,16 +26,13 @@ from ingressctl.sources.kserve.rollouts.pinned_routes import revisions
 _REVERT = "put the earlier model in the spec, which needs no rollout"
 
 
-def find_component(service: InferenceService, reader: Reader) -> str:
+def find_component(service: InferenceService, settings: Settings) -> str:
     """Return the component whose revisions a controller steers by the service's plan, or ""."""
-    if reader.settings.has_released_plans:
-        return ""
     plan, progress = rollouts.read_plan(service.raw), rollouts.read_progress(service.raw)
     # A progress outlives its controller, so it is evidence only if Deployments cannot be listed.
-    may_be_hidden = progress and progress.kserve and DEPLOYMENT not in reader.settings.listed
-    if plan and (reader.settings.controller.drives_revisions or may_be_hidden):
-        return plan.component
-    return ""
+    may_be_hidden = progress and progress.kserve and DEPLOYMENT not in settings.listed
+    is_installed = settings.controller.drives_revisions or settings.has_released_plans
+    return plan.component if plan and (is_installed or may_be_hidden) else ""
 
 
 def apply(

@@ -5,11 +5,11 @@ import re
 from ingressctl.api.formats.mappings import get_text
 from ingressctl.api.kserve.releases import Feature
 from ingressctl.api.kserve.rollouts import PLAN_PATH
-from ingressctl.api.refs import Ref, format_annotation_path
+from ingressctl.api.refs import format_annotation_path
 from ingressctl.core.controllers import remedies
 from ingressctl.core.results.outcome import Finding
 from ingressctl.finding_codes import codes
-from ingressctl.sources.kserve.common import release_gaps
+from ingressctl.sources.kserve.common import release_gaps, released_plans
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
 from ingressctl.sources.kserve.inferenceservice.views import DISABLE_AUTO_UPDATE
 from ingressctl.sources.kserve.inferenceservice.workloads import split_bypass
@@ -35,7 +35,7 @@ def check_controller(scope: ServiceScope) -> Finding | None:
     elif scope.mode == "Knative" and can_split_revisions:
         return None
     elif scope.mode == "Knative" and settings.has_released_plans:
-        return report_released_plan(scope.service.ref)
+        return released_plans.report(scope.service.ref)
     elif scope.mode == "Knative" and settings.controller.workloads.varies_by_release:
         reason = "KServe splits the traffic in Knative mode, and no controller steers it"
         remedy = "install ingressctl with rollouts in the chart's write list (values/rollouts.yaml)"
@@ -48,17 +48,6 @@ def check_controller(scope: ServiceScope) -> Finding | None:
         )
     return Finding.of(
         codes.ROLLOUT_PLAN_IGNORED, scope.service.ref, path=PLAN_PATH, reason=reason, remedy=remedy
-    )
-
-
-def report_released_plan(ref: Ref) -> Finding:
-    """Report a Knative-mode plan that does not run again until the controller does."""
-    return Finding.of(
-        codes.ROLLOUT_PLAN_IGNORED,
-        ref,
-        path=PLAN_PATH,
-        reason="release-rollouts has handed the traffic back to KServe",
-        remedy="start or install the controller, and run helm upgrade to restore its webhooks",
     )
 
 

@@ -1,7 +1,6 @@
 """Check for settings that have no effect on a cluster without ingressctl's controller."""
 
 from collections.abc import Iterator
-from typing import TYPE_CHECKING
 
 from ingressctl.api.annotations import keys, registry
 from ingressctl.api.kserve import inferencegraphs
@@ -17,17 +16,12 @@ from ingressctl.api.refs import (
     kind_of,
     owner_of,
 )
-from ingressctl.core.deferred import DeferredModule
 from ingressctl.core.kinds import SERVICE
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.source.cluster_local import is_marked_private
 from ingressctl.finding_codes import codes
 from ingressctl.sources.kserve.checks.context import KServeContext
-
-if TYPE_CHECKING:
-    from ingressctl.sources.kserve.rollouts import obstacles
-else:
-    obstacles = DeferredModule("ingressctl.sources.kserve.rollouts.obstacles")
+from ingressctl.sources.kserve.common import released_plans
 
 
 def check(context: KServeContext) -> Iterator[Finding]:
@@ -91,7 +85,7 @@ def _check_annotations(
             yield Finding.of(codes.AUTHENTICATION_NEEDS_INGRESSCTL, ref, path=path, annotation=key)
         elif key == PLAN_ANNOTATION and is_steerable:
             if context.settings.has_released_plans:
-                yield obstacles.report_released_plan(ref)
+                yield released_plans.report(ref)
             elif not context.settings.controller.drives_revisions:
                 yield _report_ignored(ref, path, key, setup="rollouts")
         elif key != keys.IGNORE:  # the CLI reads that one

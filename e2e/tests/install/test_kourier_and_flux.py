@@ -21,6 +21,7 @@ INSTALL = """
 helm upgrade --install ingressctl templates/chart -n ingressctl --create-namespace --wait \
     -f templates/chart/values/rollouts.yaml --set replicas=1
 """
+SCALE = "kubectl scale -n ingressctl deployment/ingressctl --replicas"
 HOST = "iris-predictor-{}.example.com"
 """Without Istio's VirtualService, only the components have hosts."""
 ON_KOURIER = {
@@ -96,8 +97,8 @@ def read_message(team):
 class FluxTeam(Team):
     """Commits to a repository that Flux deploys with the manual's health checks."""
 
-    def __init__(self, shell, repository):
-        super().__init__(shell, "deployed", HOST)
+    def __init__(self, shell, repository, namespace):
+        super().__init__(shell, namespace, HOST)
         self.repository = repository
 
     def apply(self, manifest):
@@ -106,6 +107,10 @@ class FluxTeam(Team):
         self.repository.deploy(self.namespace, timing | health)
         self.repository.push(manifest)
         poll.until("Flux's sync", lambda: self._has_applied(manifest), seconds=120, interval=1)
+
+    def sync(self):
+        self.repository.request_sync()
+        poll.until("the sync", self.repository.has_synced, seconds=120, interval=1)
 
     def expect_verdict(self, reason):
         poll.until(
@@ -140,7 +145,7 @@ def test_flux_prunes_no_crd(bed, shell):
 
 def test_flux_shows_a_rollback_and_keeps_an_abort(bed, shell):
     with flux.run(bed) as repository:
-        team = FluxTeam(shell, repository)
+        team = FluxTeam(shell, repository, "deployed")
         with team.serve():
             team.expect_verdict(READY)
             team.ship_bad("bad2")
@@ -161,11 +166,35 @@ def test_flux_shows_a_rollback_and_keeps_an_abort(bed, shell):
             assert "revert it in Git" in advice
             assert "flux suspend" not in advice
             team.expect_only("v1")
-            repository.request_sync()
-            poll.until("the sync", repository.has_synced, seconds=120, interval=1)
+            team.sync()
             team.expect_verdict(FAILED)
             team.wait_for("RolledBack", 0)
 
             team.commit("v1")
             team.wait_for("Succeeded", 100)
+            team.expect_verdict(READY)
+
+
+def test_an_abort_during_an_outage_outlasts_flux_and_the_controllers_return(bed, shell):
+    with flux.run(bed) as repository:
+        team = FluxTeam(shell, repository, "outage")
+        with team.serve():
+            team.expect_verdict(READY)
+            shell.run(f"{SCALE}=0; kubectl delete pods -n ingressctl --all")
+            shell.run("ingressctl release-rollouts --outage")
+            team.traffic.versions |= {"v2"}
+            team.commit("v2")
+            team.expect_only("v2")
+
+            team.traffic.versions |= {"v1"}
+            advice = shell.run(f"ingressctl canary iris abort -n {team.namespace} 2>&1")
+            assert "removing the annotation" not in advice
+            team.expect_only("v1")
+            shell.run(f"{SCALE}=1" + INSTALL)
+            team.wait_for("RolledBack", 0)
+            team.sync()
+            team.expect_verdict(FAILED)
+            team.expect_only("v1")
+
+            team.ship("v3")
             team.expect_verdict(READY)

@@ -100,11 +100,11 @@ class FluxTeam(Team):
     def __init__(self, shell, repository, namespace):
         super().__init__(shell, namespace, HOST)
         self.repository = repository
+        self.health = yaml.safe_load(terminal.read_block("Flux beside KServe", "yaml", DEPLOYERS))
 
     def apply(self, manifest):
-        health = yaml.safe_load(terminal.read_block("Flux beside KServe", "yaml", DEPLOYERS))
         timing = {"interval": "10s", "retryInterval": "5s", "timeout": "3m"}
-        self.repository.deploy(self.namespace, timing | health)
+        self.repository.deploy(self.namespace, timing | self.health)
         self.repository.push(manifest)
         poll.until("Flux's sync", lambda: self._has_applied(manifest), seconds=120, interval=1)
 
@@ -178,8 +178,8 @@ def test_flux_shows_a_rollback_and_keeps_an_abort(bed, shell):
 def test_an_abort_during_an_outage_outlasts_flux_and_the_controllers_return(bed, shell):
     with flux.run(bed) as repository:
         team = FluxTeam(shell, repository, "outage")
+        team.health = {}  # KServe's rollback skips a generation, for which Flux would wait forever
         with team.serve():
-            team.expect_verdict(READY)
             shell.run(f"{SCALE}=0; kubectl delete pods -n ingressctl --all")
             shell.run("ingressctl release-rollouts --outage")
             team.traffic.versions |= {"v2"}
@@ -190,11 +190,13 @@ def test_an_abort_during_an_outage_outlasts_flux_and_the_controllers_return(bed,
             advice = shell.run(f"ingressctl canary iris abort -n {team.namespace} 2>&1")
             assert "removing the annotation" not in advice
             team.expect_only("v1")
+            stored = team.read()
+            assert stored["status"]["observedGeneration"] == stored["metadata"]["generation"] + 1
+            team.sync()
+            team.expect_only("v1")
+
             shell.run(f"{SCALE}=1" + INSTALL)
             team.wait_for("RolledBack", 0)
             team.sync()
-            team.expect_verdict(FAILED)
             team.expect_only("v1")
-
             team.ship("v3")
-            team.expect_verdict(READY)

@@ -10,6 +10,7 @@ import pytest
 
 from ingressctl.api.formats.selectors import EVERYTHING
 from ingressctl.api.kserve import rollout_holds, rollouts
+from ingressctl.api.kserve.pins import route_pins
 from ingressctl.cluster.rollouts import release_hook
 from tests.apiserver.threaded import ThreadedApiServer
 from tests.cli.cli_runner import run
@@ -180,6 +181,19 @@ def test_an_abort_takes_back_a_model_that_no_controller_has_seen(tmp_path, histo
         assert team.reached == {stable}
         assert restart(team) == {stable}
         assert (team.progress.phase, team.percent_field) == ("RolledBack", None)
+
+
+def test_a_hold_stays_until_the_webhook_for_routes_is_back():
+    with start() as team:
+        team.ship_wrong()
+        release(team.cluster)
+        with mock.patch.object(route_pins, "keep", lambda route, _stored: route):
+            team.cluster.start()
+            team.cluster.run(30)
+            assert (team.percent_field, team.reached) == (0, {"v1"})
+        team.run_until(lambda: team.percent_field is None, "the hold stays")
+        team.cluster.run(30)
+        assert team.reached == {"v1"}
 
 
 def test_a_later_abort_keeps_the_verdict_of_an_earlier_one(tmp_path):

@@ -12,7 +12,7 @@ from e2e.bed import bed as beds
 from e2e.bed import poll
 from e2e.history import kserve_cluster
 from e2e.history.kserve_rollouts import Team
-from ingressctl.api.kserve import rollouts
+from ingressctl.api.kserve import rollout_holds, rollouts
 
 PARTS = (beds.CONTROLLERS,)
 DEPLOYERS = terminal.ROOT / "docs" / "guides" / "deployers.md"
@@ -195,7 +195,18 @@ def test_an_abort_during_an_outage_outlasts_flux_and_the_controllers_return(bed,
             team.sync()
             team.expect_only("v1")
 
-            shell.run(f"{SCALE}=1" + INSTALL)
+            shell.run(f"{SCALE}=1")
+            poll.until(
+                "the pin", lambda: "RolloutPinLost" in team.kubectl("get events"), seconds=120
+            )
+            team.expect_only("v1")
+            assert rollout_holds.get_percent(team.read(), "predictor") == 0
+            shell.run(INSTALL)
+            poll.until(
+                "the end of the hold",
+                lambda: rollout_holds.get_percent(team.read(), "predictor") is None,
+                seconds=120,
+            )
             team.wait_for("RolledBack", 0)
             team.sync()
             team.expect_only("v1")

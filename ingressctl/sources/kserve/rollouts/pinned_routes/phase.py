@@ -121,7 +121,7 @@ def _roll_out(scope: ServiceScope, plan: Plan, outcome: Outcome, now: datetime) 
         ),
         *pinning.unpin(scope, (name for name in COMPONENTS if name not in traffic)),
         *revision_upkeep.restore(scope, (name for name in COMPONENTS if name not in traffic)),
-        *pinning.remove_hold(scope.service.raw, progress),
+        *pinning.remove_hold(scope.service.raw, progress, canary.service),
     )
     outcome = replace(
         gate_metrics.mark_routes(outcome, plan),

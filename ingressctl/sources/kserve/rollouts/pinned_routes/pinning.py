@@ -2,15 +2,17 @@
 
 from collections.abc import Collection, Iterable, Iterator
 
-from ingressctl.api.formats.mappings import get_text
+from ingressctl.api.formats.mappings import get_mapping, get_text
 from ingressctl.api.kserve import rollout_holds, rollouts
 from ingressctl.api.kserve.inferenceservices import PREVIOUS_TAG
 from ingressctl.api.kserve.pins import rollout_pins, route_pins
 from ingressctl.api.kserve.pins.route_pins import Target
 from ingressctl.api.kserve.rollouts import Progress
+from ingressctl.api.observed_generation import is_observed
 from ingressctl.api.refs import Raw, ref_of, version_of
 from ingressctl.api.traffic import FULL_PERCENT
 from ingressctl.core.results.outcome import Patch
+from ingressctl.core.status import conditions
 from ingressctl.core.values import Value
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
 from ingressctl.sources.kserve.inferenceservice.status.revisions import (
@@ -151,17 +153,30 @@ def unpin(scope: ServiceScope, names: Iterable[str]) -> Iterator[Patch]:
             yield Patch(ref_of(route), route_pins.build_mark(None))
 
 
-def remove_hold(obj: Raw, progress: Progress) -> Iterator[Patch]:
+def remove_hold(obj: Raw, progress: Progress, service: Raw) -> Iterator[Patch]:
     """Yield the patch that removes the field of a hold, once the pin has replaced it.
 
     KServe's webhook must admit that write, so it waits until nothing else is left to do.
+    `service` is the Knative Service of the planned component.
     """
     observed = progress.kserve
-    is_over = progress.stage in (
-        "Succeeded",
-        "AwaitingApproval",
-        "RolledBack",
-    ) and progress == rollouts.read_progress(obj)
-    if is_over and observed and observed.has_hold and observed.pins[progress.canary].stable:
+    if not (observed and observed.has_hold and observed.pins[progress.canary].stable):
+        return
+    is_held_back = progress.stage in ("AwaitingApproval", "RolledBack") and _is_upheld(service)
+    if (progress.stage == "Succeeded" or is_held_back) and progress == rollouts.read_progress(obj):
         body = {"spec": {progress.canary: {rollout_holds.PERCENT_FIELD: None}}}
         yield Patch(ref_of(obj), body, version=version_of(obj))
+
+
+def _is_upheld(service: Raw) -> bool:
+    """Return whether the webhook keeps a Knative Service's Route pinned.
+
+    It is missing after `release-rollouts --outage`. Knative then replaces the pin before it copies
+    the Route's status, so the Service never reports other targets than it asks for.
+    """
+    asks_for_latest, reports_latest = (
+        any(target.get("latestRevision") for target in route_pins.list_targets(service, part))
+        for part in ("spec", "status")
+    )
+    is_current = conditions.get_status(get_mapping(service, "status"), "RoutesReady") == "True"
+    return is_current and is_observed(service) and asks_for_latest and not reports_latest

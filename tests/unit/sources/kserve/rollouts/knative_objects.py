@@ -126,6 +126,16 @@ class Service:
         if pod is None:
             del self.objects["Pod", revision]
 
+    def report_pin(self):
+        """Give the Knative Service the status that it has once the webhook has kept a pin."""
+        service = self.objects[KNATIVE_SERVICE]
+        status = {
+            "observedGeneration": service["metadata"]["generation"],
+            "conditions": [{"type": "RoutesReady", "status": "True"}],
+            "traffic": route_pins.list_targets(self.objects[ROUTE]),
+        }
+        self.put(API, *KNATIVE_SERVICE, spec={"traffic": [{"latestRevision": True}]}, status=status)
+
     def store(self, **changes):
         progress = replace(self.progress, **changes)
         self.obj["status"] = rollouts.with_progress(self.obj["status"], progress)

@@ -188,6 +188,7 @@ def test_a_pin_ends_only_if_knative_would_serve_an_accepted_model(
 def test_the_field_of_0_8_0_is_removed_once_no_rollout_runs(service, stored, has_hold, percent):
     service.patch(spec={"predictor": {"canaryTrafficPercent": 0}})
     service.store(**stored, kserve=replace(service.progress.kserve, has_hold=has_hold))
+    service.report_pin()
     service.edit()
     service.reconcile()
     assert rollout_holds.get_percent(service.obj, "predictor") == 0  # the progress is stored first

@@ -324,4 +324,27 @@ def test_the_hold_of_0_8_0_stays_until_the_route_is_pinned(service, stable, coun
     service.store(
         phase="Succeeded", kserve=Observed(has_hold=True, pins={"predictor": Pin(stable)})
     )
-    assert len(list(pinning.remove_hold(service.obj, service.progress))) == count
+    service.report_pin()
+    patches = pinning.remove_hold(service.obj, service.progress, service.objects[KNATIVE_SERVICE])
+    assert len(list(patches)) == count
+
+
+@pytest.mark.parametrize(
+    "change",
+    [
+        {"status": {"traffic": [{"latestRevision": True, "percent": 0}]}},
+        {"status": {"conditions": [{"type": "RoutesReady", "status": "Unknown"}]}},
+        {"status": {"observedGeneration": 0}},
+        {"spec": {"traffic": [{"revisionName": "v1", "percent": 100}]}},
+    ],
+)
+@pytest.mark.parametrize(("weight", "count"), [(50, 0), (100, 1)])
+def test_without_proof_of_the_webhook_only_an_accepted_model_loses_its_hold(
+    service, change, weight, count
+):
+    observed = Observed(has_hold=True, pins={"predictor": Pin("v1")})
+    service.store(phase="Succeeded", weight=weight, kserve=observed)
+    service.report_pin()
+    service.put(API, *KNATIVE_SERVICE, **change)
+    patches = pinning.remove_hold(service.obj, service.progress, service.objects[KNATIVE_SERVICE])
+    assert len(list(patches)) == count

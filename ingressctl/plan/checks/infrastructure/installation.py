@@ -158,7 +158,8 @@ def _check_prometheus(installation: Installation, context: CheckContext) -> Iter
 
 
 def _check_available(ref: Ref, context: CheckContext) -> Iterator[Finding]:
-    if controllers.is_down(context.base.get(ref) or {}):
+    status = (context.base.get(ref) or {}).get("status") or {}
+    if not status.get("availableReplicas"):
         yield Finding.of(codes.COMPONENT_NOT_AVAILABLE, ref, name=ref.name, namespace=ref.namespace)
 
 

@@ -1,6 +1,7 @@
 """Record the abort of a rollout, and wait until the routes show that it has lost its traffic."""
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
+from functools import partial
 
 import typer
 
@@ -31,38 +32,31 @@ def find_aborted(before: Raw, after: Raw) -> Progress | None:
 
 
 def record(target: Target, edit: Edit, cluster: options.BaselineFlags, printer: Printer) -> None:
-    """Mark the rollout as aborted, in case a sync restores the plan before the controller acts."""
+    """Store the abort in the status, so that a restored or resumed plan keeps the model at 0%."""
     if edit.verdict:
-        _save_verdict(target, edit, cluster, printer)
-    aborted = find_aborted(target.obj, edit.obj)
-    if aborted is None:
+        transform = partial(_add_verdict, edit.verdict)
+        risk = "the controller starts the model again when it returns, so revert it first"
+    elif aborted := find_aborted(target.obj, edit.obj):
+        transform = partial(_abort_progress, aborted.model)
+        risk = "a sync undoes the abort until the controller has seen it"
+    else:
         return
-
-    def transform(live: Raw) -> Raw:
-        progress = rollouts.read_progress(live)
-        if progress is None or progress.model != aborted.model:
-            return live
-        progress = rollout_pins.abort(progress, rollouts.ABORTED)
-        return {**live, "status": rollouts.with_progress(live["status"], progress)}
-
     try:
         storage.save_to_cluster(target.ref, transform, cluster, is_status=True)
-    except CommandError as error:  # the edit is saved, and the controller records it too
-        cause = error.problems[0].cause
-        printer.info(f"notice: a sync undoes the abort until the controller has seen it: {cause}")
+    except CommandError as error:  # the edit is saved, so the traffic moves anyway
+        printer.info(f"notice: {risk}: {error.problems[0].cause}")
 
 
-def _save_verdict(
-    target: Target, edit: Edit, cluster: options.BaselineFlags, printer: Printer
-) -> None:
-    def transform(live: Raw) -> Raw:
-        return apply_merge_patch(live, {"status": {"annotations": edit.verdict}})
+def _add_verdict(annotations: Mapping[str, str], live: Raw) -> Raw:
+    return apply_merge_patch(live, {"status": {"annotations": annotations}})
 
-    try:
-        storage.save_to_cluster(target.ref, transform, cluster, is_status=True)
-    except CommandError as error:  # the traffic moves anyway
-        cause = error.problems[0].cause
-        printer.info(f"notice: revert the model before the controller returns to start it: {cause}")
+
+def _abort_progress(model: str, live: Raw) -> Raw:
+    progress = rollouts.read_progress(live)
+    if progress is None or progress.model != model:
+        return live
+    progress = rollout_pins.abort(progress, rollouts.ABORTED)
+    return {**live, "status": rollouts.with_progress(live["status"], progress)}
 
 
 def wait(

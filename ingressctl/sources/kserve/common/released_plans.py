@@ -8,7 +8,10 @@ from ingressctl.finding_codes import codes
 
 
 def is_released(obj: Raw, settings: Settings) -> bool:
-    """Return whether KServe moves a stored service's traffic. The command may have left a pin."""
+    """Return whether KServe moves a stored service's traffic.
+
+    It does not if `release-rollouts` failed to unpin that service's Route.
+    """
     if not (settings.has_released_plans and uid_of(obj) and rollouts.read_plan(obj)):
         return False
     progress = rollouts.read_progress(obj)

@@ -146,7 +146,7 @@ def _is_unchanged(step: TaggedStep, ref: Ref, reader: Reader, now: datetime) -> 
     if recorded := _read_record(graph):
         return _format_key(step) in recorded
     is_added = step.header.title() in router_headers.list_added_headers(graph, reader)
-    return not is_added and used_backends.has_one_version(graph, reader, now)
+    return not is_added and used_backends.have_routers_reloaded(graph, reader, now)
 
 
 def _is_read(step: TaggedStep, reader: Reader) -> bool:

@@ -229,7 +229,7 @@ def has_earlier_routers(graph: Raw, reader: Reader, now: datetime) -> bool:
     )
 
 
-def has_one_version(graph: Raw, reader: Reader, now: datetime) -> bool:
+def have_routers_reloaded(graph: Raw, reader: Reader, now: datetime) -> bool:
     """Return whether all routers, even those of an earlier template, have the stored graph.
 
     A router reloads a mounted graph, so that also holds while an update is stuck.

@@ -162,13 +162,13 @@ def remove_hold(obj: Raw, progress: Progress, service: Raw) -> Iterator[Patch]:
     observed = progress.kserve
     if not (observed and observed.has_hold and observed.pins[progress.canary].stable):
         return
-    is_held_back = progress.stage in ("AwaitingApproval", "RolledBack") and _is_upheld(service)
-    if (progress.stage == "Succeeded" or is_held_back) and progress == rollouts.read_progress(obj):
+    is_pinned = progress.stage in ("AwaitingApproval", "RolledBack") and _is_pin_kept(service)
+    if (progress.stage == "Succeeded" or is_pinned) and progress == rollouts.read_progress(obj):
         body = {"spec": {progress.canary: {rollout_holds.PERCENT_FIELD: None}}}
         yield Patch(ref_of(obj), body, version=version_of(obj))
 
 
-def _is_upheld(service: Raw) -> bool:
+def _is_pin_kept(service: Raw) -> bool:
     """Return whether the webhook keeps a Knative Service's Route pinned.
 
     It is missing after `release-rollouts --outage`. Knative then replaces the pin before it copies

@@ -1,10 +1,10 @@
 """Settings that come from the command line, not from the cluster."""
 
+from collections.abc import Callable
 from functools import cached_property
 from typing import Literal
 
 from ingressctl.api.formats.selectors import EVERYTHING, Selector
-from ingressctl.api.kserve import releases
 from ingressctl.api.records import Record, replace
 from ingressctl.api.refs import Raw, Ref, controller_ref, ref_of
 from ingressctl.core.compat.differences import BETTER, KSERVE, Compat
@@ -72,7 +72,7 @@ class Settings(Record, dict=True):
     kserve_alone: bool = False
     """Whether the CLI predicts KServe's controller, because the cluster runs no ingressctl."""
     kserve_release: str = ""
-    """The version of KServe's controller, such as ``0.15.2``. "" acts like its master branch."""
+    """The version of KServe's controller, such as ``0.15.2``. "" means `releases.STABLE`."""
     forbidden: frozenset[tuple[str, str]] = frozenset()
     """The kinds that the user of a command may not read."""
     lacks_prometheus: bool = False
@@ -94,9 +94,13 @@ class Settings(Record, dict=True):
     @cached_property
     def controller(self) -> Controller:
         """The capabilities of the controllers that write the routes and the workloads."""
-        release = self.kserve_release or releases.DEVELOPMENT
         has_rollouts = "rollouts" in self.write and not self.has_released_plans
-        return describe(self.setup, release, has_rollouts=has_rollouts)
+        return describe(self.setup, self.kserve_release, has_rollouts=has_rollouts)
+
+    @cached_property
+    def is_enabled(self) -> Callable[[str], bool]:
+        """The function that tests a compatibility switch, given KServe's release."""
+        return self.compat.bind_release(self.kserve_release)
 
     @property
     def has_only_rollouts(self) -> bool:

@@ -312,7 +312,7 @@ class Reader:
         """The provider to build routes for in place of the primary one, or ""."""
         self.pinned_provider = ""
         """The primary provider of an object that must not move to the configured one, or ""."""
-        self.is_enabled = settings.compat.is_enabled
+        self.is_enabled = settings.is_enabled
         """Return whether a compatibility switch is on."""
         self.budget = Budget()
         """Bounds the templates of the object that is reconciled."""

@@ -19,7 +19,9 @@ def format_features() -> str:
 def _format_row(feature: Feature) -> tuple[str, ...]:
     return (
         feature.title[0].upper() + feature.title[1:],
-        "No release" if feature.since == releases.DEVELOPMENT else feature.since,
+        f"{feature.since}, dropped in {feature.dropped_in}"
+        if feature.dropped_in
+        else feature.since,
         feature.fallback,
         "Yes" if feature.part == "routes" else "No",
     )

@@ -1,7 +1,9 @@
 """KServe's releases, and the features in which they differ.
 
-The reconcilers model KServe's development branch, and ask for each feature that a release may lack.
-To add a release, add its row to `_ADDED_FEATURES`, and move its features there from the last row.
+This table has what a release does. What it declares, such as its fields and defaults, is generated
+from its tag and read through `api.kserve.upstream`. ingressctl's own controller has every feature,
+so a behavior that a release gave up is a feature which that release drops. A fix that ingressctl
+had first is not a feature: its compatibility switch names the release that adopted it.
 """
 
 import re
@@ -13,7 +15,7 @@ from typing import Literal
 from ingressctl.api.records import Record
 
 DEVELOPMENT = "master"
-"""The name of KServe's development branch, which has every feature."""
+"""The name of KServe's development branch, which is predicted as the newest known release."""
 
 _VERSION = re.compile(r"v?(\d{1,4})\.(\d{1,4})(?:\.(?:(\d{1,4})|[x*]))?(?:[-+][\w.+-]{1,64})?")
 _LAST_PATCH = 10_000
@@ -26,6 +28,21 @@ class Feature(Enum):
     ingressctl beside KServe writes the routes, so it supplies the features of the part "routes".
     """
 
+    MODEL_ROUTING_ONLY = (
+        "workloads",
+        "`model-based-routing-only`",
+        "the annotation is ignored, so the paths keep answering",
+    )
+    CLEAN_MODEL_PATH = (
+        "workloads",
+        "cleaning a model's name for its path",
+        "a name that starts with a slash makes the HTTPRoute invalid",
+    )
+    CANARY_MODEL_NAME = (
+        "workloads",
+        "adding `model.name` to a canary",
+        "an update is rejected unless the canary's model has a name",
+    )
     CANARY_WEIGHTS = "routes", "a traffic share for `spec.canary`", "a canary gets no traffic"
     READY_CANARY_REPLICAS = (
         "workloads",
@@ -172,99 +189,151 @@ class Feature(Enum):
 
     @property
     def since(self) -> str:
-        """The release from which on every release has the feature."""
-        return next(name for name, added in reversed(_ADDED_FEATURES.items()) if self in added)
+        """The latest release that added the feature."""
+        return next(row.name for row in reversed(_ROWS) if self in row.adds)
+
+    @property
+    def dropped_in(self) -> str:
+        """The release from which on every release lacks the feature, or ""."""
+        if self not in NEWEST.lacking:
+            return ""
+        return next(row.name for row in reversed(_ROWS) if self in row.drops)
 
 
 Features = frozenset[Feature]
 NO_FEATURES: Features = frozenset()
 
-_ADDED_FEATURES: dict[str, set[Feature]] = {
-    "0.13": {Feature.ROUTE_LENGTH_COMPARISON},
-    "0.14": {
-        Feature.PATH_EXPLAIN,
-        Feature.MESH_GATEWAY,
-        Feature.KNATIVE_GATEWAY_SERVICE,
-        Feature.SERVICE_HEADERS,
-        Feature.OPTIONAL_INGRESS_SERVICE,
-        Feature.TOKEN_AUTOMOUNT,
-        Feature.MULTI_NODE,
-        Feature.KEPT_WORKERS,
-    },
-    "0.15.0": {
-        Feature.GATEWAY_API,
-        Feature.METADATA_LISTS,
-        Feature.HEADLESS_SERVICES,
-        Feature.AUTO_SCALING,
-        Feature.ROUTER_POD_FIELDS,
-        Feature.GRAPH_KIND_LABEL,
-    },
-    "0.15.1": {Feature.KNATIVE_STOP, Feature.RECORDED_MODE},
-    "0.16": {
-        Feature.NEW_MODE_NAMES,
-        Feature.FULL_STOP,
-        Feature.RUNTIME_WATCH,
-        Feature.PARTIAL_ROUTE_COMPARISON,
-        Feature.OPTIONAL_AUTO_UPDATE,
-        Feature.PLAIN_NAMES,
-        Feature.ROUTER_TIMEOUTS,
-        Feature.PREDICTION_MAPPING,
-        Feature.STORAGE_URIS,
-        Feature.MODEL_NAME_CHECK,
-    },
-    "0.17": {
-        Feature.HEADLESS_PORT,
-        Feature.FORMAT_ANNOTATION,
-        Feature.MODE_REWRITE,
-        Feature.OPTIONAL_ISTIO,
-    },
-    "0.18": {
-        Feature.GRPC_RULE,
-        Feature.OPTIONAL_ROUTE_TIMEOUT,
-        Feature.HTTP_ADDRESS,
-        Feature.BLOCKED_ENV,
-        Feature.LISTENER_NAMES,
-    },
-    "0.19": {Feature.NORMALIZED_MODE, Feature.COMPLETE_SPLITTER},
-    "0.20": {
-        Feature.CANARY_FIELDS,
-        Feature.VLLM_RUNTIME,
-        Feature.TRAFFIC_GROUPS,
-        Feature.STORAGE_CONTAINER_NAME,
-    },
-    DEVELOPMENT: {
-        Feature.CANARY_WEIGHTS,
-        Feature.READY_CANARY_REPLICAS,
-        Feature.FIXED_PREDICTOR_HOST,
-        Feature.HEADLESS_TARGET_PORT,
-        Feature.ROUTE_LENGTH_COMPARISON,
-        Feature.KEPT_WORKERS,
-    },
-}
 
-_DROPPED_FEATURES: dict[str, set[Feature]] = {
-    "0.16": {Feature.ROUTE_LENGTH_COMPARISON},
-    "0.20": {Feature.KEPT_WORKERS},
-}
-"""The features that a release has lost. A later row of `_ADDED_FEATURES` restores each."""
+class _Row(Record):
+    """How a release differs from the previous one, and the tag that its data is generated from."""
+
+    name: str
+    tag: str
+    adds: tuple[Feature, ...] = ()
+    drops: tuple[Feature, ...] = ()
+
+
+_ROWS = (
+    _Row("0.13", "v0.13.1", adds=(Feature.ROUTE_LENGTH_COMPARISON,)),
+    _Row(
+        "0.14",
+        "v0.14.1",
+        adds=(
+            Feature.PATH_EXPLAIN,
+            Feature.MESH_GATEWAY,
+            Feature.KNATIVE_GATEWAY_SERVICE,
+            Feature.SERVICE_HEADERS,
+            Feature.OPTIONAL_INGRESS_SERVICE,
+            Feature.TOKEN_AUTOMOUNT,
+            Feature.MULTI_NODE,
+            Feature.KEPT_WORKERS,
+        ),
+    ),
+    _Row(
+        "0.15.0",
+        "v0.15.0",
+        adds=(
+            Feature.GATEWAY_API,
+            Feature.METADATA_LISTS,
+            Feature.HEADLESS_SERVICES,
+            Feature.AUTO_SCALING,
+            Feature.ROUTER_POD_FIELDS,
+            Feature.GRAPH_KIND_LABEL,
+        ),
+    ),
+    _Row("0.15.1", "v0.15.2", adds=(Feature.KNATIVE_STOP, Feature.RECORDED_MODE)),
+    _Row(
+        "0.16",
+        "v0.16.0",
+        adds=(
+            Feature.NEW_MODE_NAMES,
+            Feature.FULL_STOP,
+            Feature.RUNTIME_WATCH,
+            Feature.PARTIAL_ROUTE_COMPARISON,
+            Feature.OPTIONAL_AUTO_UPDATE,
+            Feature.PLAIN_NAMES,
+            Feature.ROUTER_TIMEOUTS,
+            Feature.PREDICTION_MAPPING,
+            Feature.STORAGE_URIS,
+            Feature.MODEL_NAME_CHECK,
+        ),
+        drops=(Feature.ROUTE_LENGTH_COMPARISON,),
+    ),
+    _Row(
+        "0.17",
+        "v0.17.1",
+        adds=(
+            Feature.HEADLESS_PORT,
+            Feature.FORMAT_ANNOTATION,
+            Feature.MODE_REWRITE,
+            Feature.OPTIONAL_ISTIO,
+        ),
+    ),
+    _Row(
+        "0.18",
+        "v0.18.1",
+        adds=(
+            Feature.GRPC_RULE,
+            Feature.OPTIONAL_ROUTE_TIMEOUT,
+            Feature.HTTP_ADDRESS,
+            Feature.BLOCKED_ENV,
+            Feature.LISTENER_NAMES,
+        ),
+    ),
+    _Row("0.19", "v0.19.0", adds=(Feature.NORMALIZED_MODE, Feature.COMPLETE_SPLITTER)),
+    _Row(
+        "0.20",
+        "v0.20.0",
+        adds=(
+            Feature.CANARY_FIELDS,
+            Feature.VLLM_RUNTIME,
+            Feature.TRAFFIC_GROUPS,
+            Feature.STORAGE_CONTAINER_NAME,
+            Feature.CANARY_MODEL_NAME,
+        ),
+        drops=(Feature.KEPT_WORKERS,),
+    ),
+    _Row(
+        "0.21",
+        "v0.21.0",
+        adds=(
+            Feature.CANARY_WEIGHTS,
+            Feature.READY_CANARY_REPLICAS,
+            Feature.FIXED_PREDICTOR_HOST,
+            Feature.HEADLESS_TARGET_PORT,
+            Feature.ROUTE_LENGTH_COMPARISON,
+            Feature.KEPT_WORKERS,
+        ),
+        drops=(Feature.CANARY_MODEL_NAME,),
+    ),
+    _Row(
+        "0.22",
+        "v0.22.0-rc1",
+        adds=(Feature.MODEL_ROUTING_ONLY, Feature.CLEAN_MODEL_PATH),
+        drops=(Feature.PARTIAL_ROUTE_COMPARISON,),
+    ),
+)
 
 
 class Release(Record):
     """A row of the table. It also stands for the versions up to the next row."""
 
     name: str
+    tag: str
     lacking: Features
 
 
 def _list_releases() -> Iterator[Release]:
     lacking = frozenset(Feature)
-    for name, added in _ADDED_FEATURES.items():
-        lacking = (lacking - added).union(_DROPPED_FEATURES.get(name, ()))
-        yield Release(name, lacking)
+    for row in _ROWS:
+        lacking = lacking.difference(row.adds).union(row.drops)
+        yield Release(row.name, row.tag, lacking)
 
 
 RELEASES = tuple(_list_releases())
-OLDEST, NEWEST = RELEASES[0], RELEASES[-2]
+OLDEST, NEWEST = RELEASES[0], RELEASES[-1]
+STABLE = next(release for release in reversed(RELEASES) if "-" not in release.tag)
+"""The newest release that is not a candidate. It is assumed where nothing states a release."""
 
 
 def is_version(text: str) -> bool:
@@ -277,17 +346,28 @@ def is_too_old(version: str) -> bool:
     return version != DEVELOPMENT and _parse(version, 0) < _parse(OLDEST.name, 0)
 
 
+def is_too_new(version: str) -> bool:
+    """Return whether a version follows every release of the table, as `DEVELOPMENT` does."""
+    return version == DEVELOPMENT or _parse(version, 0) > _parse(NEWEST.name, _LAST_PATCH)
+
+
+def is_at_least(version: str, name: str) -> bool:
+    """Return whether a version is predicted as the release of this name, or as a later one."""
+    return RELEASES.index(find(version)) >= RELEASES.index(find(name))
+
+
 @lru_cache(maxsize=32)
 def find(version: str) -> Release:
-    """Return a version's row. ``0.15`` means its last patch. Raises ValueError.
+    """Return the row that predicts a version. Raises ValueError.
 
-    A version after the newest known one is taken to behave like the development branch.
+    ``0.15`` means its last patch, and "" means `STABLE`. An unknown version gets the nearest row.
     """
-    if version == DEVELOPMENT or _parse(version, 0) > _parse(NEWEST.name, _LAST_PATCH):
-        return RELEASES[-1]
+    if not version:
+        return STABLE
+    if is_too_new(version):
+        return NEWEST
     number = _parse(version, _LAST_PATCH)
-    earlier = (row for row in reversed(RELEASES[:-1]) if _parse(row.name, 0) <= number)
-    return next(earlier, OLDEST)
+    return next((row for row in reversed(RELEASES) if _parse(row.name, 0) <= number), OLDEST)
 
 
 def _parse(version: str, default_patch: int) -> tuple[int, int, int]:

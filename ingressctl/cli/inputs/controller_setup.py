@@ -277,7 +277,8 @@ def report(setup: ResolvedSetup, stated: Container[str], printer: Printer) -> No
         line.assume(release)
     else:
         line.setup += f"; {release}"
-        line.is_detected |= setup.release.source not in stated or _is_newer(setup.release)
+        is_unknown = releases.is_too_new(setup.release.version)
+        line.is_detected |= is_unknown or setup.release.source not in stated
     if releases.is_too_old(setup.release.version):
         printer.warn(
             f"warning: KServe {setup.release.version} is not checked; the prediction is that "
@@ -285,17 +286,12 @@ def report(setup: ResolvedSetup, stated: Container[str], printer: Printer) -> No
         )
 
 
-def _is_newer(release: FoundRelease) -> bool:
-    """Return whether a release is later than all that are modeled."""
-    return release.version != releases.find(release.version).name == releases.DEVELOPMENT
-
-
 def _describe_release(release: FoundRelease, printed: Container[str]) -> str:
     text = f"KServe {release.version}"
     if not release.source:
         return f"{text} (see --kserve-release)"
-    if _is_newer(release):
-        text += f", assumed to act like {releases.DEVELOPMENT}"
+    if releases.is_too_new(release.version):
+        text += f", assumed to act like {releases.NEWEST.name}"
     return text if release.source in printed else f"{text} (from {release.source})"
 
 

@@ -55,7 +55,7 @@ def _parse_release(text: str) -> str:
     if text and not releases.is_version(text):
         raise CommandError.of(
             f"invalid --kserve-release value {text!r}",
-            f"use a version such as 0.15.2 or {releases.NEWEST.name}, or {releases.DEVELOPMENT}",
+            f"use a version such as 0.15.2 or {releases.STABLE.name}, or {releases.DEVELOPMENT}",
         )
     return text.removeprefix("v")
 

@@ -9,7 +9,7 @@ from collections import Counter
 from collections.abc import Callable, Container, Iterable, Mapping
 
 from ingressctl.api.formats import selectors
-from ingressctl.api.kserve import kserve_controller, releases
+from ingressctl.api.kserve import kserve_controller
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Kind, Raw, Ref, annotations_of, labels_of
 from ingressctl.cluster.cache.informers import Informer, InformerState
@@ -330,7 +330,7 @@ class ClusterCache:
         deployment = self.store.get(ref) if ref.group_kind == DEPLOYMENT else None
         if deployment is None or not kserve_controller.is_running(deployment):
             return False  # the workloads are still those of the last release
-        version = kserve_controller.read_version(deployment) or releases.DEVELOPMENT
+        version = kserve_controller.read_version(deployment)
         if version == self.settings.kserve_release:
             return False
         self.settings = replace(self.settings, kserve_release=version)

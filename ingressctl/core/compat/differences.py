@@ -1,13 +1,15 @@
 """Compatibility switches: where ingressctl deliberately differs from KServe and Knative.
 
-``--compat kserve`` turns all switches off and ``--compat better`` turns them all on. Code
-tests one with ``reads.is_enabled(Switch.PRUNE_STALE_ROUTES)``. See docs/reference/compatibility.md.
+``--compat better`` turns all switches on, and ``--compat kserve`` only those that the cluster's
+release of KServe has adopted. Code tests one with ``reads.is_enabled(Switch.PRUNE_STALE_ROUTES)``.
+See docs/reference/compatibility.md.
 """
 
 from collections.abc import Callable
 from dataclasses import dataclass, field
 from difflib import get_close_matches
 
+from ingressctl.api.kserve import releases
 from ingressctl.api.records import replace
 from ingressctl.api.switches import Switch
 from ingressctl.core.compat.difference_tables import graphs, kingress, routes, serving, workloads
@@ -31,6 +33,8 @@ class Compat:
 
     on: frozenset[str]
     text: str
+    declined: frozenset[str] = frozenset()
+    """The switches that the value turns off by name, even if KServe has adopted them."""
     is_enabled: Callable[[str], bool] = field(init=False, repr=False, compare=False)
     """Return whether a switch is on, given its constant, name, ID or alias."""
 
@@ -38,6 +42,18 @@ class Compat:
         states = _SwitchStates({key: row.id in self.on for key, row in _OPTIONAL.items()})
         states.update(dict.fromkeys(_ALWAYS, True))
         object.__setattr__(self, "is_enabled", states.__getitem__)
+
+    def bind_release(self, version: str) -> Callable[[str], bool]:
+        """Return `is_enabled` for a version of KServe, whose adopted switches are on."""
+        adopted = {
+            key
+            for row in _ADOPTED
+            if row.id not in self.on
+            and row.id not in self.declined
+            and releases.is_at_least(version, row.adopted)
+            for key in (*row.ids, row.name)
+        }
+        return (lambda key: self.is_enabled(key) or key in adopted) if adopted else self.is_enabled
 
     def record_into(self, consulted: set[str]) -> Compat:
         """Return an equal value that adds the ID of each switch that is tested to `consulted`."""
@@ -58,15 +74,17 @@ class Compat:
         if base not in ("kserve", "better"):
             raise UnknownSwitchError(f"compat must start with kserve or better, not {base!r}")
         on = set() if base == "kserve" else {row.id for row in TABLE}
+        named = set()
         for change in changes:
             sign, key = change[:1], change[1:]
             if sign not in ("+", "-") or not is_known(key):
                 raise UnknownSwitchError(_describe_invalid_change(change))
             if key in _OPTIONAL:
                 (on.add if sign == "+" else on.discard)(_OPTIONAL[key].id)
+                named.add(_OPTIONAL[key].id)
             elif sign == "-":
                 raise UnknownSwitchError(f"{key} cannot be switched off")
-        return Compat(frozenset(on), text)
+        return Compat(frozenset(on), text, frozenset(named - on))
 
 
 def is_known(identity: str) -> bool:
@@ -184,6 +202,7 @@ ALWAYS: tuple[Difference, ...] = (
 """Differences that cannot be switched off."""
 
 _OPTIONAL = {key: row for row in TABLE for key in (*row.ids, row.name)}
+_ADOPTED = tuple(row for row in TABLE if row.adopted)
 _ALWAYS = {key: row for row in ALWAYS for key in (*row.ids, row.name)}
 
 KSERVE = Compat.parse("kserve")

@@ -34,7 +34,7 @@ class FoundRelease(Record):
     """Whether other releases would fit as well."""
 
 
-ASSUMED = FoundRelease(releases.NEWEST.name, is_assumed=True)
+ASSUMED = FoundRelease(releases.STABLE.name, is_assumed=True)
 
 
 def read_running(snapshot: Snapshot) -> FoundRelease | None:
@@ -46,7 +46,7 @@ def read_running(snapshot: Snapshot) -> FoundRelease | None:
 
 
 def infer(snapshot: Snapshot) -> FoundRelease | None:
-    """Return the newest release that fits the stored objects, or None if they rule out none.
+    """Return the newest release that fits the stored objects, or None if the stable one does.
 
     An object can predate an upgrade, so a sign of a feature outweighs any sign of its absence.
     """
@@ -57,7 +57,7 @@ def infer(snapshot: Snapshot) -> FoundRelease | None:
     fitting = [row for row in releases.RELEASES if present.isdisjoint(row.lacking)]
     for feature in (feature for feature, is_present in signs if not is_present):
         fitting = [row for row in fitting if feature in row.lacking] or fitting
-    if releases.NEWEST in fitting:
+    if releases.STABLE in fitting:
         return None
     return FoundRelease(fitting[-1].name, "the stored objects", is_assumed=True)
 

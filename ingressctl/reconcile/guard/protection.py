@@ -367,7 +367,7 @@ class Protector:
     ) -> ReconcileResult:
         """Serve the new hosts too, provided that a revert can remove them again."""
         before = self._before
-        is_enabled = self._settings.compat.is_enabled
+        is_enabled = self._settings.is_enabled
         prunes = is_enabled(Switch.EXACT_ROUTE_UPDATES) and is_enabled(Switch.PRUNE_STALE_ROUTES)
         if before is None or not prunes or before.settings != self._settings:
             return old

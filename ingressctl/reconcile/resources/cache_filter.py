@@ -51,7 +51,7 @@ def filter_object(obj: Raw, last_valid: Raw | None, settings: Settings) -> Filte
     data = obj.get("data") or {}
     errors = (
         *config_checks.find_errors(
-            data, gateway_optional=settings.compat.is_enabled(Switch.OPTIONAL_INGRESS_GATEWAY)
+            data, gateway_optional=settings.is_enabled(Switch.OPTIONAL_INGRESS_GATEWAY)
         ),
         *config_checks.find_template_errors(data),
     )

@@ -172,7 +172,7 @@ def should_delay_ready(
 ) -> bool:
     """Return whether Ready must wait for a probe or for the settle time."""
     kind = result.outcome.ready_condition
-    if not kind or not settings.compat.is_enabled(Switch.WAIT_FOR_GATEWAY):
+    if not kind or not settings.is_enabled(Switch.WAIT_FOR_GATEWAY):
         return False
     if conditions.get_status(result.status or {}, kind) != "True":
         return False
@@ -257,7 +257,7 @@ _RECORDED_WAITS = (OUTDATED, SETTLING)
 
 def is_unreported(result: ReconcileResult, settings: Settings) -> bool:
     """Return whether the route condition is False only for lack of a gateway's report."""
-    if not settings.compat.is_enabled(Switch.WAIT_FOR_GATEWAY):
+    if not settings.is_enabled(Switch.WAIT_FOR_GATEWAY):
         return False
     return result.gateway_wait is GatewayWait.FIRST_REPORT
 
@@ -289,7 +289,7 @@ def keep_ready(status: Mapping[str, Any], result: ReconcileResult) -> Mapping[st
 
 def has_pending_host(obj: Raw, result: ReconcileResult, settings: Settings, delay: float) -> bool:
     """Return whether a URL or the address has a new host that gateways may not serve yet."""
-    if not settings.compat.is_enabled(Switch.WAIT_FOR_GATEWAY):
+    if not settings.is_enabled(Switch.WAIT_FOR_GATEWAY):
         return False
     status = result.status or {}
     if not delay and result.gateway_wait is not GatewayWait.LISTENER:

@@ -16,7 +16,7 @@ def defer(obj: Raw, applies: Iterable[Apply], settings: Settings) -> Iterator[Ap
     for apply in applies:
         stored = apply.stored or {}
         should_wait = is_scale_down(apply.body, stored) and obj["spec"].get("canary")
-        if not (should_wait and settings.compat.is_enabled(Switch.GRADUAL_STABLE_SCALE_DOWN)):
+        if not (should_wait and settings.is_enabled(Switch.GRADUAL_STABLE_SCALE_DOWN)):
             yield apply
         elif body := keep_replicas(apply.body, stored):
             yield replace(apply, body=body, whole=keep_replicas(apply.whole or body, stored))

@@ -55,7 +55,7 @@ def admit(
             old=old and _assume_deployed(old, snapshot, settings),
             operation="create" if old is None else "update",
             config=_read_config(snapshot, settings),
-            differs=settings.compat.is_enabled,
+            differs=settings.is_enabled,
             peers=_list_peers(obj, snapshot),
             lacking=_list_lacking(obj, old, settings),
         )

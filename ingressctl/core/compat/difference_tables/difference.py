@@ -8,7 +8,8 @@ class Difference(Record):
     """Description of one switch.
 
     `ids` is the switch followed by its aliases. `reference` is upstream's behaviour, which
-    applies while the switch is off, and `better` is the behaviour while it is on.
+    applies while the switch is off, and `better` is the behaviour while it is on. `adopted`
+    names the release of KServe from which on KServe itself behaves like `better`.
     """
 
     ids: tuple[str, ...]
@@ -16,6 +17,7 @@ class Difference(Record):
     better: str
     why: str
     upstream: str = "KServe"
+    adopted: str = ""
 
     @property
     def id(self) -> str:

@@ -21,7 +21,10 @@ _Path = tuple[str | int, ...]
 
 STOP_PATH = format_annotation_path(STOP_ANNOTATION)
 CANARY_PATH = "spec.canary"
-CANARY_REMEDY = "install ingressctl beside KServe, or use canaryTrafficPercent in Knative mode"
+CANARY_REMEDY = (
+    f"upgrade KServe to {Feature.CANARY_WEIGHTS.since}, install ingressctl beside it, "
+    "or use canaryTrafficPercent in Knative mode"
+)
 
 
 def report(
@@ -41,13 +44,8 @@ def report(
 
 def name_releases(feature: Feature, reader: Reader) -> dict[str, str]:
     """Return the placeholders for the cluster's release, and for the one that adds a feature."""
-    is_released = feature.since != releases.DEVELOPMENT
-    return {
-        "release": f"KServe {reader.settings.kserve_release}",
-        "since": f"KServe {feature.since}"
-        if is_released
-        else f"a release after {releases.NEWEST.name}",
-    }
+    release = reader.settings.kserve_release or releases.STABLE.name
+    return {"release": f"KServe {release}", "since": f"KServe {feature.since}"}
 
 
 def drop_unknown_fields(obj: Raw, reader: Reader) -> Raw:
@@ -122,7 +120,7 @@ def _find(obj: Raw, mode: str, reader: Reader) -> Iterator[Finding]:
     predictor = get_mapping(obj, "spec", "predictor") if controller.has(Feature.MULTI_NODE) else {}
     has_workers = predictor.get("workerSpec") is not None
     if has_workers and not is_stopped and not controller.has(Feature.KEPT_WORKERS):
-        remedy = "run this service on KServe 0.19, or on a release after 0.20"
+        remedy = f"upgrade KServe to {Feature.KEPT_WORKERS.since}"
         yield report(Feature.KEPT_WORKERS, ref, reader, path=WORKERS_PATH, remedy=remedy)
     canaries = (
         list_items(obj.get("spec"), "canary") if controller.has(Feature.CANARY_FIELDS) else ()

@@ -66,7 +66,7 @@ def _check_standard_mode(service: InferenceService, context: KServeContext) -> I
             feature="route the tags",
             setup="beside",
         )
-    elif has_tags and not context.settings.compat.is_enabled(Switch.TAG_ROUTING):
+    elif has_tags and not context.settings.is_enabled(Switch.TAG_ROUTING):
         yield Finding.of(codes.TAG_ROUTING_IGNORED, service.ref, annotation=TAG_ANNOTATION)
 
 

@@ -28,6 +28,16 @@ class Feature(Enum):
     ingressctl beside KServe writes the routes, so it supplies the features of the part "routes".
     """
 
+    PATH_ROUTE = (
+        "routes",
+        "the HTTPRoute `NAME-path` for `pathTemplate`",
+        "the model receives the prefix, and one service gets all other requests to the shared host",
+    )
+    ROUTE_OWNER_CHECK = (
+        "routes",
+        "leaving an HTTPRoute to its controller (`HTTPRouteConflict`)",
+        "the route is overwritten",
+    )
     MODEL_ROUTING_ONLY = (
         "workloads",
         "`model-based-routing-only`",
@@ -309,7 +319,12 @@ _ROWS = (
     _Row(
         "0.22",
         "v0.22.0-rc1",
-        adds=(Feature.MODEL_ROUTING_ONLY, Feature.CLEAN_MODEL_PATH),
+        adds=(
+            Feature.PATH_ROUTE,
+            Feature.ROUTE_OWNER_CHECK,
+            Feature.MODEL_ROUTING_ONLY,
+            Feature.CLEAN_MODEL_PATH,
+        ),
         drops=(Feature.PARTIAL_ROUTE_COMPARISON,),
     ),
 )

@@ -180,9 +180,9 @@ ROUTE_NOT_UPDATED = define(
     "KServe will not update {route}: {reason}",
     "{remedy}",
 )
-"""Cause: KServe writes only the routes that it generates itself, and 0.16 to 0.20 take an
-HTTPRoute with additional hosts, rules or backends to be up to date. Such a route keeps its weights
-whatever the service says, and fails requests once one of its backends is deleted.
+"""Cause: KServe writes only the routes that it generates itself. Releases from 0.16 to 0.21 also
+take an HTTPRoute with additional hosts to be up to date, and up to 0.20 one with additional rules
+or backends. That route keeps its weights, and fails requests once one of its backends is deleted.
 
 Example: ingressctl is uninstalled while a canary has 50%. KServe leaves that split in the
 HTTPRoute, and the routes of the tags stay behind.

@@ -78,8 +78,9 @@ KSERVE_OVERWRITES_ROUTE = define(
     "service's route",
     "give the existing object or the service another name",
 )
-"""Cause: No release of KServe checks who owns a route object that has the name of one of its own.
-It replaces the spec, and reverts every later edit. `explain` follows the spec that KServe writes.
+"""Cause: KServe replaces the spec of a route object that has the name of one of its own, and
+reverts every later edit. `explain` follows the spec that KServe writes. From 0.22 on, it spares an
+HTTPRoute that has another controller, and reports `HTTPRouteConflict` (IC5101) instead.
 
 Example: With KServe alone, a VirtualService `iris` adds a response header, and a Knative-mode
 service `iris` is created in its namespace.

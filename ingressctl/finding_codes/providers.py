@@ -155,6 +155,24 @@ spec:
 Fix: Use the `gateway_api` or `istio` provider, or call the service by its own host.
 """
 
+PATH_PREFIX_FORWARDED = define(
+    "IC4302",
+    "warning",
+    "pathTemplate's prefix reaches the model",
+    "the route for {host} does not remove the prefix of pathTemplate, so the model server answers "
+    "404 below that path",
+    "{remedy}",
+)
+"""Cause: Up to 0.21, KServe adds the host of `ingress.pathTemplate` to a Standard-mode service's
+own HTTPRoute, and rewrites no path. The service's own host is not affected.
+
+Example: On KServe 0.21 with Gateway API, the model server receives a request for
+`/serving/demo/iris/v1/models/iris:predict` unchanged.
+
+Fix: Upgrade to KServe 0.22 or let ingressctl write the routes. Both add an HTTPRoute `NAME-path`
+that removes the prefix.
+"""
+
 INVALID_TLS_SECRET = define(
     "IC4401",
     "error",

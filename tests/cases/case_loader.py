@@ -240,7 +240,7 @@ def _expand_case(suite: str, group: str, case: dict[str, Any]) -> Iterator[CaseR
     ids = _list_switches(suite, case)
     if case.get("compat") == "defect":
         if not _crashes_upstream_router(case):
-            yield CaseRun(suite, group, case, "kserve", expectations)
+            yield CaseRun(suite, group, case, _format_upstream_compat(ids), expectations)
         own = _load_corrected_expectation(suite, case["name"])
         if own is None:
             return
@@ -283,6 +283,12 @@ def _read_required_switches(key: str) -> list[str]:
     needing = _read_yaml(NEEDING)
     names = [reason.partition(":")[0] for reason in needing.get(key, ())]
     return [SWITCH_IDS.get(name, name) for name in names]
+
+
+def _format_upstream_compat(ids: list[str]) -> str:
+    """Return the mode that reproduces a defect, although KServe may have fixed it since."""
+    adopted = {key for row in differences.TABLE if row.adopted for key in row.ids}
+    return ",".join(["kserve", *(f"-{switch_id}" for switch_id in ids if switch_id in adopted)])
 
 
 def _format_compat(ids: list[str]) -> str:

@@ -97,7 +97,7 @@ def test_check_without_files_judges_the_stored_routes(cluster):
 
 def test_check_reports_a_split_that_kserve_does_not_notice(cluster):
     cluster.leave_canary_weight()
-    output = cluster.run("check")
+    output = cluster.run("check", "--kserve-release", "0.20")
     assert "KServe will not update HTTPRoute iris: it has the backend iris-blue-predictor" in output
     assert "kubectl annotate httproute iris -n default" in output
 
@@ -105,7 +105,8 @@ def test_check_reports_a_split_that_kserve_does_not_notice(cluster):
 @pytest.mark.parametrize(("annotations", "stays"), [({}, True), ({"team": "a"}, False)])
 def test_such_a_split_stays_until_kserve_sees_a_difference(cluster, annotations, stays):
     cluster.leave_canary_weight()
-    output = cluster.edit("get", "routes", "-n", "default", "-o", "yaml", **annotations)
+    flags = ("-n", "default", "-o", "yaml", "--kserve-release", "0.20")
+    output = cluster.edit("get", "routes", *flags, **annotations)
     assert ("iris-blue-predictor" in output) == stays
 
 
@@ -115,6 +116,14 @@ def test_such_a_split_stays_until_kserve_sees_a_difference(cluster, annotations,
 def test_only_some_releases_leave_an_additional_backend(cluster, release, is_reported):
     cluster.leave_canary_weight()
     assert ("IC7430" in cluster.run("check", "--kserve-release", release)) == is_reported
+
+
+def test_an_upgrade_to_0_22_removes_a_host_that_0_21_left(cluster):
+    cluster.find("HTTPRoute")["spec"]["hostnames"].append("old.example.org")
+    cluster.objects[-1] = releases.manager("kserve/kserve-controller:v0.21.0")
+    assert "it has the host old.example.org" in cluster.run("check")
+    upgrade = releases.write(cluster.folder / "up.json", [releases.kserve_deployment("0.22.0")])
+    assert "- old.example.org stops answering" in cluster.run("preview", "-f", upgrade)
 
 
 def test_check_reports_a_route_that_kserve_does_not_generate(cluster):

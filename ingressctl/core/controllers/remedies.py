@@ -8,6 +8,7 @@ from collections.abc import Callable
 
 from ingressctl.api.kserve.releases import Feature
 from ingressctl.api.records import Record, replace
+from ingressctl.api.switches import Switch
 from ingressctl.core.controllers.controller import Controller
 
 
@@ -121,3 +122,11 @@ GET_VIRTUAL_SERVICE = Remedy(
     _has_providers,
 )
 TURN_ON_SWITCH = Remedy("add +{name} to --compat", _has_providers)
+WAYS_TO_PATH_ROUTES = (
+    Remedy(
+        f"upgrade KServe to {Feature.PATH_ROUTE.since}, or install ingressctl beside it",
+        lambda controller: not controller.has(Feature.PATH_ROUTE),
+    ),
+    TURN_ON_SWITCH.fill(name=Switch.PATH_PREFIX_ROUTING.label),
+    "remove ingress.pathTemplate from inferenceservice-config and call each service's own host",
+)

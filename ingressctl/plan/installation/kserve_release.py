@@ -12,6 +12,7 @@ from ingressctl.api.refs import Raw, Ref, annotations_of, kind_of, owner_of, ref
 from ingressctl.core.drift import managed_fields
 from ingressctl.core.kinds import DEPLOYMENT, HTTP_ROUTE
 from ingressctl.core.snapshot import Snapshot
+from ingressctl.core.status import route_status
 from ingressctl.plan.manifests import overlay
 
 MAX_SAMPLES = 200
@@ -50,8 +51,11 @@ def infer(snapshot: Snapshot) -> FoundRelease | None:
 
     An object can predate an upgrade, so a sign of a feature outweighs any sign of its absence.
     """
-    services = islice(filter(overlay.is_live, snapshot.list(inferenceservices.KIND)), MAX_SAMPLES)
+    live = filter(overlay.is_live, snapshot.list(inferenceservices.KIND))
+    services = list(islice(live, MAX_SAMPLES))
     signs = {sign for obj in services for sign in _read_service(obj, snapshot)}
+    if any(_has_path_route_from_kserve(obj, snapshot) for obj in services):
+        signs.add((Feature.PATH_ROUTE, True))
     signs.update(_read_crd(snapshot.get(_CRD)))
     present = {feature for feature, is_present in signs if is_present}
     fitting = [row for row in releases.RELEASES if present.isdisjoint(row.lacking)]
@@ -86,6 +90,15 @@ def _read_service(obj: Raw, snapshot: Snapshot) -> Iterator[_Sign]:
         yield Feature.CANARY_FIELDS, True
         if any(map(_is_split_by_kserve, snapshot.owned(owner_of(obj)))):
             yield Feature.CANARY_WEIGHTS, True
+
+
+def _has_path_route_from_kserve(service: Raw, snapshot: Snapshot) -> bool:
+    """Return whether a service has an HTTPRoute NAME-path, and no trace of ingressctl."""
+    ref = ref_of(service)
+    route = snapshot.get(Ref(*HTTP_ROUTE, ref.namespace, f"{ref.name}-path")) or {}
+    if not owner_of(service).controls(route) or route_status.is_published(service):
+        return False
+    return not managed_fields.has_manager(route, managed_fields.get_manager_name(ref.kind))
 
 
 def _is_split_by_kserve(obj: Raw) -> bool:

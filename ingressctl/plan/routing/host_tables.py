@@ -25,6 +25,7 @@ from ingressctl.api.refs import (
     kind_of,
     ref_of,
 )
+from ingressctl.api.switches import Switch
 from ingressctl.core.kinds import KNATIVE_INGRESS, KNATIVE_SERVICE
 from ingressctl.core.provider import list_route_kinds
 from ingressctl.core.results.outcome import Finding
@@ -218,10 +219,11 @@ def relevant(
         return candidates
     referenced = references.list_names(world)
     # Any service can declare the host of pathTemplate, and so hide a user's wildcard route there.
-    if _is_shared_host(request.bare_host, ingress) and (
-        referenced or not _is_any_named(candidates, request.path)
-    ):
-        return candidates
+    # Without path routes, each also has a catch-all rule there.
+    if _is_shared_host(request.bare_host, ingress):
+        has_catch_alls = not settings.is_enabled(Switch.PATH_PREFIX_ROUTING)
+        if has_catch_alls or referenced or not _is_any_named(candidates, request.path):
+            return candidates
     text = f"{request.bare_host} {request.path}".lower()
     is_for_models = bool(ingress.modelHost) and request.bare_host.startswith(ingress.modelHost)
 

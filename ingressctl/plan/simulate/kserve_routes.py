@@ -11,7 +11,7 @@ from datetime import datetime
 from ingressctl.api.formats.mappings import get_mapping, get_text
 from ingressctl.api.formats.network import urls
 from ingressctl.api.kserve import inferencegraphs
-from ingressctl.api.kserve.releases import Feature
+from ingressctl.api.kserve.releases import NO_FEATURES
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, kind_of, owner_of, ref_of, uid_of
 from ingressctl.core.drift import managed_fields
@@ -65,7 +65,7 @@ def correct(
         else:
             for desired in step.output.objects:
                 route = base.get(ref_of(desired))
-                if route and _is_frozen(desired, route, base):
+                if route and _is_frozen(desired, route, base, settings):
                     restored.append(route)
                     findings.append(_report_frozen(step.ref, desired, route, base))
             findings += _report_abandoned(service, unchanged.get(step.ref, step), stored, base)
@@ -138,7 +138,9 @@ def _find_difference(
             # A dump may have been taken without the routes.
             if stored or ref.group_kind in base.settings.listed:
                 return _explain(f"KServe has not stored the predicted {ref.kind} {ref.name}")
-        elif (detail := _compare(desired, route, base)) and not _is_frozen(desired, route, base):
+            continue
+        detail = _compare(desired, route, base)
+        if detail and not _is_frozen(desired, route, base, base.settings):
             return _explain(f"the stored {ref.kind} {ref.name} {detail}")
     return ""
 
@@ -174,15 +176,14 @@ def _list_targets(route: Raw, reader: Reader) -> set[str]:
     }
 
 
-def _is_frozen(desired: Raw, stored: Raw, base: Reader) -> bool:
-    """Return whether two HTTPRoutes differ, but KServe sees no difference between them."""
-    controller = base.settings.controller
-    if kind_of(desired) != HTTP_ROUTE or not equality.has_fields(desired, stored):
+def _is_frozen(desired: Raw, stored: Raw, base: Reader, settings: Settings) -> bool:
+    """Return whether two HTTPRoutes differ, but the KServe of `settings` sees no difference."""
+    if kind_of(desired) != HTTP_ROUTE:
         return False
-    if equality.count_backends(stored) != equality.count_backends(desired):
-        return not controller.has(Feature.ROUTE_LENGTH_COMPARISON)
-    is_partial = controller.has(Feature.PARTIAL_ROUTE_COMPARISON)
-    return is_partial and bool(_compare(desired, stored, base))
+    if not equality.is_derivative(desired, stored, settings.controller.lacking):
+        return False
+    has_more_rules = not equality.is_derivative(desired, stored, NO_FEATURES)
+    return has_more_rules or bool(_compare(desired, stored, base))
 
 
 def _report_frozen(service: Ref, desired: Raw, stored: Raw, base: Reader) -> Finding:

@@ -1,14 +1,15 @@
 """Compare desired and stored objects, ignoring API server defaults.
 
 `is_equal` is exact after defaulting. `is_derivative` is KServe's looser comparison of HTTPRoutes,
-in which empty desired fields match anything and stored lists may be longer. It is used with
-`--compat kserve`.
+in which empty desired fields match anything and, depending on the release, stored lists may be
+longer. It is used with `--compat kserve`.
 """
 
 from collections.abc import Mapping
 from typing import Any
 
-from ingressctl.api.formats.mappings import list_items
+from ingressctl.api.formats.mappings import get_mapping, list_items
+from ingressctl.api.kserve.releases import Feature, Features
 from ingressctl.api.refs import Raw, get_manifest
 from ingressctl.core.drift import managed_fields
 
@@ -79,19 +80,22 @@ def _normalize_rule(rule: Mapping[str, Any]) -> dict[str, Any]:
     return normal
 
 
-def is_derivative(desired: Raw, stored: Raw) -> bool:
-    """Return whether `stored` has the fields of `desired`, and no further rule or backend."""
-    return count_backends(desired) == count_backends(stored) and has_fields(desired, stored)
-
-
-def has_fields(desired: Raw, stored: Raw) -> bool:
-    """Return whether `stored` contains every non-empty field of `desired`."""
+def is_derivative(desired: Raw, stored: Raw, lacking: Features) -> bool:
+    """Return whether a KServe without these features takes a stored HTTPRoute to be up to date."""
+    counted: list[str] = []
+    if Feature.ROUTE_LENGTH_COMPARISON not in lacking:
+        counted += ("backendRefs",)
+    if Feature.PARTIAL_ROUTE_COMPARISON in lacking:
+        counted += ("hostnames", "parentRefs", "matches", "filters")
+    if any(_count(desired, field) != _count(stored, field) for field in counted):
+        return False
     return _is_derivative(get_manifest(desired), get_manifest(stored))
 
 
-def count_backends(route: Raw) -> list[int]:
-    """Return the number of backends of each rule of an HTTPRoute."""
-    return [len(list_items(rule, "backendRefs")) for rule in list_items(route.get("spec"), "rules")]
+def _count(route: Raw, field: str) -> list[int]:
+    """Return the length of a list in an HTTPRoute's spec, and in each of its rules."""
+    spec = get_mapping(route, "spec")
+    return [len(part.get(field) or ()) for part in (spec, *list_items(spec, "rules"))]
 
 
 def _is_derivative(desired: Any, stored: Any) -> bool:

@@ -7,11 +7,13 @@ modified, under any `--compat` setting. Workloads are compared in `workload_upda
 
 from collections.abc import Container, Iterable, Iterator, Mapping
 
+from ingressctl.api.kserve import releases
 from ingressctl.api.kserve.inferenceservices import GROUP
+from ingressctl.api.kserve.releases import Feature
 from ingressctl.api.refs import Owner, Raw, Ref, annotations_of, controller_ref, is_alias, ref_of
 from ingressctl.api.switches import Switch
 from ingressctl.core.drift import managed_fields
-from ingressctl.core.kinds import KNATIVE_INGRESS, LLM_INFERENCE_SERVICE, SERVICE
+from ingressctl.core.kinds import HTTP_ROUTE, KNATIVE_INGRESS, LLM_INFERENCE_SERVICE, SERVICE
 from ingressctl.core.provider_support.extensions import get_format
 from ingressctl.core.results.outcome import Finding, PrunePolicy
 from ingressctl.core.routing import alias_service
@@ -82,10 +84,14 @@ def compute_changes(
 
 
 def _report_blocked(ref: Ref, owner: Owner, kinds: tuple[Kind, ...], reader: Reader) -> Finding:
-    is_kserve_route = owner.ref.group == GROUP and is_routing(reader.get(ref) or {}, kinds)
-    if is_kserve_route and not reader.settings.controller.routes.respects_owners:
-        return report_not_owned(ref, owner, codes.KSERVE_OVERWRITES_ROUTE)
-    return report_not_owned(ref, owner)
+    stored, controller = reader.get(ref) or {}, reader.settings.controller
+    is_kserve_route = owner.ref.group == GROUP and is_routing(stored, kinds)
+    if controller.routes.respects_owners or not is_kserve_route:
+        return report_not_owned(ref, owner)
+    is_checked = ref.group_kind == HTTP_ROUTE and controller.has(Feature.ROUTE_OWNER_CHECK)
+    if is_checked and controller_ref(stored):
+        return report_not_owned(ref, owner)
+    return report_not_owned(ref, owner, codes.KSERVE_OVERWRITES_ROUTE)
 
 
 def report_not_owned(ref: Ref, owner: Owner, code: str = codes.OBJECT_NOT_OWNED) -> Finding:
@@ -138,7 +144,9 @@ def compute_update(stored: Raw, desired: Raw, reader: Reader) -> Raw | None:
         return _update_service(stored, desired)
     keep_foreign = reader.is_enabled(Switch.KEEP_FOREIGN_METADATA)
     if kind == "HTTPRoute" and _is_compared_loosely(stored, reader):
-        if equality.is_derivative(desired, stored):
+        # ingressctl never copies the releases in which a removed canary keeps its weight.
+        lacking = releases.find(reader.settings.kserve_release).lacking
+        if equality.is_derivative(desired, stored, lacking - {Feature.ROUTE_LENGTH_COMPARISON}):
             return None
     elif kind == "Ingress" and not reader.is_enabled(Switch.SYNC_INGRESS_ANNOTATIONS):
         if desired.get("spec") == stored.get("spec"):

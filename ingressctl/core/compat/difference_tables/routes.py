@@ -24,7 +24,8 @@ DIFFERENCES = (
     ),
     Difference(
         (Switch.EXACT_ROUTE_UPDATES, "F47"),
-        "Removed hostnames, timeouts, labels and annotations stay on HTTPRoutes.",
+        "Removed timeouts, labels and annotations stay on HTTPRoutes. From 0.16 to 0.21, so do "
+        "removed hostnames.",
         "Fields that are no longer desired are removed from routes.",
         "A retired host must stop being served.",
     ),
@@ -71,15 +72,18 @@ DIFFERENCES = (
     Difference(
         (Switch.PATH_PREFIX_ROUTING, "F12"),
         "An HTTPRoute path route never matches below its prefix, and its catch-all rule captures "
-        "the whole shared domain.",
-        "Path routes use PathPrefix with a prefix rewrite, on the shared host only.",
+        "the whole shared domain. In every release, status.url has the service's own host.",
+        "The HTTPRoute NAME-path matches and removes the prefix, on the shared host only. "
+        "status.url has the path.",
         "Path routing works without affecting the rest of the domain.",
+        adopted="0.22",
     ),
     Difference(
         (Switch.SPLIT_PREDICTOR_ONLY, "F46"),
-        "Canary weights are also applied to explainer and transformer rules.",
+        "Before its release, 0.21 also applied canary weights to explainer and transformer rules.",
         "Only rules that route to the predictor are split.",
         "Raw input must not bypass the transformer.",
+        adopted="0.21",
     ),
     Difference(
         (Switch.NO_PRIVATE_PATH_ROUTES, "F41"),

@@ -12,7 +12,13 @@ from ingressctl.api.kserve import llm_services
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, controller_of, labels_of
 from ingressctl.core.controllers import remedies
-from ingressctl.core.kinds import HTTP_ROUTE, INGRESS, LLM_INFERENCE_SERVICE, VIRTUAL_SERVICE
+from ingressctl.core.kinds import (
+    HTTP_ROUTE,
+    INFERENCE_SERVICE,
+    INGRESS,
+    LLM_INFERENCE_SERVICE,
+    VIRTUAL_SERVICE,
+)
 from ingressctl.core.model import Target
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.source import route_tables
@@ -31,6 +37,7 @@ _MAX_HIDDEN_ROUTES = 10
 _SAME_MATCH = (
     "change the host or match of {loser}; deleting {winner} instead would move its requests"
 )
+_GENERATED_MATCH = "change the host or match of {winner}, because {loser} is generated from {owner}"
 _SAME_MODEL = (
     "give the LLMInferenceServices different model and adapter names or rules, or let them share "
     "the requests with spec.router.route.group and weight"
@@ -283,6 +290,10 @@ def _report_duplicate(loser: RouteMatch, winner: RouteMatch, context: CheckConte
     if all(owner.group_kind == LLM_INFERENCE_SERVICE for owner in owners):
         remedy = _select_model_remedy(loser.ref, winner.ref, context)
         refs = [*owners, *refs]
+    elif all(_has_shared_catch_all(ref, winner.host, context) for ref in refs):
+        remedy = remedies.offer(context.settings.controller, *remedies.WAYS_TO_PATH_ROUTES)
+    elif owners[0] != loser.ref and owners[1] == winner.ref:
+        remedy = _GENERATED_MATCH.format(owner=owners[0], loser=loser.ref, winner=winner.ref)
     else:
         remedy = _SAME_MATCH.format(loser=loser.ref, winner=winner.ref)
     is_older = winner.created < loser.created
@@ -296,6 +307,16 @@ def _report_duplicate(loser: RouteMatch, winner: RouteMatch, context: CheckConte
         rank="is older than" if is_older else "sorts before",
         remedy=remedy,
     )
+
+
+def _has_shared_catch_all(route: Ref, host: str, context: CheckContext) -> bool:
+    """Return whether a route is a service's own HTTPRoute, with the host of pathTemplate added."""
+    service = Ref(*INFERENCE_SERVICE, route.namespace, route.name)
+    step = context.steps.get(service)
+    if step is None or route.group_kind != HTTP_ROUTE:
+        return False
+    hosts = (item for desired in step.outcome.routes for item in desired.hosts())
+    return any(item.origin == "shared" and item.name == host for item in hosts)
 
 
 def _select_model_remedy(loser: Ref, winner: Ref, context: CheckContext) -> str:

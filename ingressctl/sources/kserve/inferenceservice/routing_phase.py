@@ -35,6 +35,7 @@ from ingressctl.sources.kserve.inferenceservice.reconcile_state import (
 from ingressctl.sources.kserve.inferenceservice.routes import (
     knative_mode,
     knative_status,
+    path_routes,
     standard_mode,
     standard_status,
 )
@@ -78,7 +79,7 @@ def run_routing_phase(
     route = _route_standard if deployment_mode == "Standard" else _route_knative
     routing = _check_routes(route(context), context)
     if not reader.is_enabled(Switch.PRUNE_STALE_ROUTES):
-        routing = replace(routing, keep=KEEP_ALL)
+        routing = replace(routing, keep=path_routes.keep_other_routes(context))
     return routing, provider
 
 

@@ -448,6 +448,12 @@ EXAMPLES = (
         (config(pathTemplate="/{{ .Namespace }}/{{ .Name }}", **GATEWAY_API), standard()),
     ),
     Example(
+        "IC4302",
+        (config(pathTemplate="/{{ .Namespace }}/{{ .Name }}", **GATEWAY_API), standard()),
+        (config(**GATEWAY_API), standard()),
+        compat="kserve",
+    ),
+    Example(
         "IC5001",
         (config(), knative(), istio_gateway("other", "knative-serving")),
         (config(), knative(), PUBLIC, LOCAL),

@@ -42,6 +42,7 @@ def check(context: KServeContext) -> Iterator[Finding]:
         yield from _check_class_annotation(service, context)
         yield from _check_scheme(service, context)
         yield from _check_path_template(service, context)
+        yield from _check_path_prefix(service, context)
     yield from _check_gateway_mismatch(context)
     for ref, step in context.steps.items():
         if ref.group == INFERENCE_SERVICE[0] and (step.output.objects or step.output.failure):
@@ -180,6 +181,22 @@ def _check_path_template(service: InferenceService, context: KServeContext) -> I
         yield Finding.of(
             codes.PATH_TEMPLATE_IGNORED, service.ref, provider=provider.name, remedy=remedy
         )
+
+
+def _check_path_prefix(service: InferenceService, context: KServeContext) -> Iterator[Finding]:
+    """Report a route that has the host of pathTemplate, but no rule that removes the prefix."""
+    step = context.steps.get(service.ref)
+    if step is None or context.get_mode(service) != "Standard":
+        return
+    for group in (group for route in step.outcome.routes for group in route.groups):
+        shared = [host.name for host in group.hosts if host.origin == "shared"]
+        if shared and len(shared) < len(group.hosts):
+            yield Finding.of(
+                codes.PATH_PREFIX_FORWARDED,
+                service.ref,
+                host=shared[0],
+                remedy=remedies.offer(context.settings.controller, *remedies.WAYS_TO_PATH_ROUTES),
+            )
 
 
 def _check_gateway_mismatch(context: KServeContext) -> Iterator[Finding]:

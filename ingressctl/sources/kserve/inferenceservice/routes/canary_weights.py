@@ -35,9 +35,8 @@ def list_ready_canaries(context: RoutingContext) -> tuple[Canary, ...]:
 def apply_weights(rules: tuple[Rule, ...], context: RoutingContext) -> tuple[Rule, ...]:
     """Split each rule's traffic between its backend and the ready canaries.
 
-    KServe splits every rule of the predictor and top-level routes. A compatibility switch limits
-    this to rules whose backend is the predictor. Those rules also get the service's tag headers,
-    sticky cookie and mirrors.
+    Only the rules whose backend is the predictor are split. They also get the service's tag
+    headers, sticky cookie and mirrors.
     """
     weighted = _split_rules(rules, context)
     if not context.tags.is_enabled and context.variants is variant_options.UNSET:
@@ -79,7 +78,9 @@ def _split_rules(rules: tuple[Rule, ...], context: RoutingContext) -> tuple[Rule
         return rules
     if not context.reader.settings.controller.has(Feature.CANARY_WEIGHTS):
         return rules
-    only_predictor = context.reader.is_enabled(Switch.SPLIT_PREDICTOR_ONLY)
+    # Releases before 0.21 split no rule at all, so there is no defect to copy for them either.
+    is_declined = Switch.SPLIT_PREDICTOR_ONLY in context.reader.settings.compat.declined
+    only_predictor = context.reader.is_enabled(Switch.SPLIT_PREDICTOR_ONLY) or not is_declined
     return tuple(
         _split_rule(rule, context)
         if rule.splits and (rule.splits[0].role == "stable" or not only_predictor)

@@ -7,6 +7,7 @@ API emits one HTTPRoute per route; the Ingress provider combines them into one o
 from collections.abc import Iterator, Sequence
 
 from ingressctl.api.formats.go import durations
+from ingressctl.api.formats.mappings import get_mapping, list_items
 from ingressctl.api.kserve.releases import Feature
 from ingressctl.api.records import replace
 from ingressctl.api.switches import Switch
@@ -29,12 +30,13 @@ from ingressctl.sources.kserve.common import (
     domain_templates,
     gateways,
     metadata,
+    models,
     previous_hosts,
     public_access,
 )
 from ingressctl.sources.kserve.inferenceservice import component_hosts, service_ports
 from ingressctl.sources.kserve.inferenceservice.reconcile_state import RoutingContext
-from ingressctl.sources.kserve.inferenceservice.routes import canary_weights, patterns
+from ingressctl.sources.kserve.inferenceservice.routes import canary_weights, path_routes, patterns
 from ingressctl.sources.kserve.inferenceservice.tags import standard_rules
 from ingressctl.sources.kserve.inferenceservice.workloads.grace_periods import DEFAULT_TIMEOUT
 
@@ -119,18 +121,25 @@ def build_top_level_route(context: RoutingContext) -> Route:
     )
     groups = [HostGroup(names, context.select_standard_gateways(), rules)]
     path = render_path(context)
-    if path and (reader.is_enabled(Switch.PATH_PREFIX_ROUTING) or not can_use_regex(context)):
-        shared = ingress.pathTemplateHosts or (ingress.ingressDomain,)
-        path_rules = canary_weights.apply_weights(tuple(_build_path_rules(context, path)), context)
-        hosts = tuple(map(_build_shared_host, shared))
-        groups.append(HostGroup(hosts, context.select_standard_gateways(), path_rules, "path"))
+    if path and (not can_use_regex(context) or path_routes.is_separate(context)):
+        groups.append(_build_path_group(context, path))
     elif path:
         groups = [_merge_shared_host(context, groups[0], path)]
     return build_route(context, service.name, tuple(groups))
 
 
+def _build_path_group(context: RoutingContext, path: str) -> HostGroup:
+    """Return the rules for the service's path on the shared hosts. Raises PathFault."""
+    if path == "/" and not context.reader.settings.controller.routes.has_providers:
+        raise naming.PathFault("KServe requires pathTemplate to render a path other than /")
+    shared = context.ingress.pathTemplateHosts or (context.ingress.ingressDomain,)
+    rules = canary_weights.apply_weights(tuple(_build_path_rules(context, path)), context)
+    hosts = tuple(map(_build_shared_host, shared))
+    return HostGroup(hosts, context.select_standard_gateways(), rules, path_routes.SUFFIX)
+
+
 def _merge_shared_host(context: RoutingContext, group: HostGroup, path: str) -> HostGroup:
-    """Add the shared host as KServe does, so that all rules apply to both hosts."""
+    """Add the shared host as KServe did up to 0.21, so that all rules apply to both hosts."""
     rules = canary_weights.apply_weights(_build_regex_path_rules(context, path), context)
     shared = _build_shared_host(context.ingress.ingressDomain)
     return replace(group, hosts=(*group.hosts, shared), rules=(*group.rules, *rules))
@@ -182,15 +191,32 @@ def can_use_regex(context: RoutingContext) -> bool:
 
 def _build_path_rules(context: RoutingContext, path: str) -> Iterator[Rule]:
     """Yield rules that match only the service's path prefix and strip it."""
-    service = context.service
-    if service.spec.explainer is not None:
-        for number, suffix in enumerate(patterns.list_explain_paths(service.name, context.reader)):
-            exact = (Match(PathMatch("exact", path.removesuffix("/") + suffix)),)
-            rule = _build_rule(context, f"path-explain{number or ''}", "explainer", exact)
-            yield replace(rule, filters=(RewritePath("full", suffix), *rule.filters))
+    for number, suffix in enumerate(_list_explain_paths(context)):
+        exact = (Match(PathMatch("exact", path.removesuffix("/") + suffix)),)
+        rule = _build_rule(context, f"path-explain{number or ''}", "explainer", exact)
+        yield replace(rule, filters=(RewritePath("full", suffix), *rule.filters))
 
-    rule = _build_rule(context, "path", service.entry, (Match(PathMatch("prefix", path)),))
+    entry, prefix = context.service.entry, (Match(PathMatch("prefix", path)),)
+    backend = context.get_backend_name(entry)
+    ports = service_ports.get_ports(context.service.namespace, backend, context.reader)
+    rule = _build_rule(context, "path", entry, prefix, ports.rest if ports.dual else None)
     yield replace(rule, filters=(RewritePath("prefix", "/"), *rule.filters))
+
+
+def _list_explain_paths(context: RoutingContext) -> list[str]:
+    """Return the exact explain paths of the model that the explainer serves, if there is one.
+
+    KServe reads the model's name from the explainer's arguments. A switch adds the service's name.
+    """
+    service, reader = context.service, context.reader
+    if service.spec.explainer is None:
+        return []
+    explainer = get_mapping(service.raw, "spec", "explainer")
+    container = get_mapping(explainer, "art") or next(iter(list_items(explainer, "containers")), {})
+    names = [models.get_name_from_args(container) or service.name]
+    if service.name not in names and reader.is_enabled(Switch.MATCH_GRPC_AND_EXPLAIN):
+        names.insert(0, service.name)
+    return [path for name in names for path in patterns.list_explain_paths(name, reader)]
 
 
 def _build_regex_path_rules(context: RoutingContext, path: str) -> tuple[Rule, ...]:
@@ -281,7 +307,7 @@ def render_path(context: RoutingContext) -> str:
         path = context.render_path()
     except naming.PathFault as error:
         raise naming.PathFault(f"failed to generate URL from pathTemplate: {error}") from None
-    return path.removesuffix("/") or "/"
+    return path.rstrip("/") or "/"
 
 
 def build_route(context: RoutingContext, name: str, groups: tuple[HostGroup, ...]) -> Route:

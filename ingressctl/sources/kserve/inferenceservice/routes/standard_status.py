@@ -124,9 +124,12 @@ def _build_public_url(context: RoutingContext) -> str:
 
 
 def _build_path_url(context: RoutingContext) -> str:
-    """Return the URL on the shared host, or "" if path routing is not in effect."""
+    """Return the URL on the shared host, or "" if the service's own host is published.
+
+    KServe has adopted the path route but not its URL, so only `--compat` itself decides here.
+    """
     path = standard_routes.render_path(context)
-    if not (path and context.reader.is_enabled(Switch.PATH_PREFIX_ROUTING)):
+    if not (path and context.reader.settings.compat.is_enabled(Switch.PATH_PREFIX_ROUTING)):
         return ""
     return f"{context.ingress.urlScheme}://{context.ingress.ingressDomain}{path}"
 

@@ -74,12 +74,13 @@ def test_a_promoted_canary_keeps_what_is_left_of_its_share_while_the_predictor_i
 @pytest.mark.parametrize(
     ("component", "path"), [("transformer", ""), ("explainer", "v1/models/iris:explain")]
 )
-def test_only_kserve_lets_a_canary_bypass_another_component(component, path):
+def test_a_canary_bypasses_another_component_only_if_the_switch_is_declined(component, path):
     manifest, backend = with_canaries(f"{component}: {{}}", blue=20), f"iris-{component}:80"
     cluster = Cluster(manifest)
     assert cluster.get_weights(SERVICE + path) == {backend: 100}
     assert cluster.get_weights(PREDICTOR) == {STABLE: 80, BLUE: 20}
-    assert Cluster(manifest, compat="kserve").get_weights(SERVICE + path) == {backend: 80, BLUE: 20}
+    declined = Cluster(manifest, compat="kserve,-split-predictor-only")
+    assert declined.get_weights(SERVICE + path) == {backend: 80, BLUE: 20}
 
 
 def test_a_release_of_kserve_without_weights_sends_a_canary_nothing():

@@ -22,13 +22,15 @@ help:
 	@echo "make bench  run the main benchmarks"
 	@echo "make bench-long  run all other benchmarks (several hours)"
 	@echo "make docs   regenerate the generated parts of the documentation"
+	@echo "make drift CLONE=DIR     print what the newest tag of KServe or Knative changes"
+	@echo "make upstream CLONE=DIR  regenerate the data of their known releases"
 	@echo "make site   build the manual as a searchable site in build/site"
 	@echo "make dist   build the wheel and the chart (needs Helm)"
 	@echo "make image  build the image for amd64 and arm64 (needs Docker Buildx)"
 
 .PHONY: help test test-slow e2e e2e-build e2e-full e2e-pairs soak e2e-shell node-shell mesh-shell
 .PHONY: check check-readme check-workflows bench bench-long demo docs readme chart lock clean venv
-.PHONY: dist image site
+.PHONY: dist image site upstream drift
 
 # Repositories are tested with kustomize, kubectl and Helm. Without micromamba, those on the PATH
 # are used.
@@ -225,6 +227,12 @@ $(STAMP): pyproject.toml requirements.lock
 	@echo "[4/4] Compiling the sources"
 	@$(BIN)/python -m compileall -q ingressctl tests e2e tools benchmarks
 	@touch $@
+
+# CLONE is a clone of KServe or Knative Serving with its tags. Without TAG, `upstream` reads every
+# known tag, and `drift` the newest one in the clone.
+upstream drift: $(STAMP)
+	@test -n "$(CLONE)" || { echo "make: name a clone of KServe or Knative Serving: make $@ CLONE=DIR" >&2; exit 2; }
+	@$(BIN)/python -m tools.upstream $(subst upstream,generate,$@) $(CLONE) $(TAG)
 
 chart: $(STAMP)
 	$(BIN)/python -m tools.chart

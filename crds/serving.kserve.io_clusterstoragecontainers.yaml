@@ -100,6 +100,7 @@ spec:
                     regex:
                       type: string
                   type: object
+                  x-kubernetes-preserve-unknown-fields: true
                 type: array
               supportsMultiModelDownload:
                 type: boolean
@@ -112,8 +113,10 @@ spec:
             - container
             - supportedUriFormats
             type: object
+            x-kubernetes-preserve-unknown-fields: true
           disabled:
             type: boolean
         required:
         - spec
         type: object
+        x-kubernetes-preserve-unknown-fields: true

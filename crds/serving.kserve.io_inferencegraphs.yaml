@@ -100,6 +100,7 @@ spec:
                                   type: integer
                                 type: array
                             type: object
+                            x-kubernetes-preserve-unknown-fields: true
                           fallback:
                             description: The target to call when a step fails after all retries. An ingressctl
                               extension.
@@ -113,6 +114,7 @@ spec:
                               graphName:
                                 type: string
                             type: object
+                            x-kubernetes-preserve-unknown-fields: true
                           concurrency:
                             type: integer
                           requestHeaders:
@@ -124,10 +126,12 @@ spec:
                               type: string
                             type: array
                         type: object
+                        x-kubernetes-preserve-unknown-fields: true
                       type: array
                   required:
                   - routerType
                   type: object
+                  x-kubernetes-preserve-unknown-fields: true
               resources:
                 description: Requests and limits of the router.
                 properties:
@@ -160,6 +164,7 @@ spec:
                   serviceClient:
                     type: integer
                 type: object
+                x-kubernetes-preserve-unknown-fields: true
               minReplicas:
                 type: integer
               maxReplicas:
@@ -199,6 +204,7 @@ spec:
             required:
             - nodes
             type: object
+            x-kubernetes-preserve-unknown-fields: true
           status:
             description: The observed state of the InferenceGraph.
             properties:
@@ -209,5 +215,6 @@ spec:
         required:
         - spec
         type: object
+        x-kubernetes-preserve-unknown-fields: true
     subresources:
       status: {}

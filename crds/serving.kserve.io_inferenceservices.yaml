@@ -231,6 +231,7 @@ spec:
                       required:
                       - uri
                       type: object
+                      x-kubernetes-preserve-unknown-fields: true
                     type: array
                   name:
                     type: string
@@ -990,6 +991,7 @@ spec:
                         required:
                         - name
                         type: object
+                        x-kubernetes-preserve-unknown-fields: true
                       runtime:
                         type: string
                     required:
@@ -1301,6 +1303,7 @@ spec:
                       required:
                       - uri
                       type: object
+                      x-kubernetes-preserve-unknown-fields: true
                     type: array
                 type: object
                 x-kubernetes-preserve-unknown-fields: true
@@ -1480,6 +1483,7 @@ spec:
                       required:
                       - uri
                       type: object
+                      x-kubernetes-preserve-unknown-fields: true
                     type: array
                   art:
                     description: A model and container settings for a specific framework, such as `sklearn`.
@@ -1735,6 +1739,7 @@ spec:
                             required:
                             - uri
                             type: object
+                            x-kubernetes-preserve-unknown-fields: true
                           type: array
                         name:
                           type: string
@@ -2504,6 +2509,7 @@ spec:
                               required:
                               - name
                               type: object
+                              x-kubernetes-preserve-unknown-fields: true
                             runtime:
                               type: string
                           required:
@@ -2643,6 +2649,7 @@ spec:
                   - trafficPercent
                   - predictor
                   type: object
+                  x-kubernetes-preserve-unknown-fields: true
                 type: array
               tracing:
                 description: OpenTelemetry settings for the model servers.
@@ -2657,9 +2664,12 @@ spec:
                     type: string
                 type: object
                 x-kubernetes-preserve-unknown-fields: true
+              suspend:
+                type: boolean
             required:
             - predictor
             type: object
+            x-kubernetes-preserve-unknown-fields: true
           status:
             description: The observed state of the InferenceService.
             properties:
@@ -2670,5 +2680,6 @@ spec:
         required:
         - spec
         type: object
+        x-kubernetes-preserve-unknown-fields: true
     subresources:
       status: {}

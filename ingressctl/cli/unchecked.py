@@ -4,6 +4,8 @@ import os.path
 from collections.abc import Iterable, Iterator, Sequence
 from functools import partial
 
+from ingressctl.api.kserve import kserve_controller
+from ingressctl.api.kserve.config import configmaps
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, controller_of, kind_of, ref_of, uid_of
 from ingressctl.cli import diagnostics, options
@@ -56,6 +58,7 @@ def find(
         is_unknown=partial(_has_unknown_routes, after, context),
         is_picker_rule=partial(_is_picker_rule, context),
         may_be_openshift_ai=not context.settings.controller.routes.has_providers,
+        has_kserve=context.settings.controller.release is not None,
         failing=_list_failing(context, result, steps),
     )
     # Collect the gaps of changed objects, then those of input that could not be compared.
@@ -66,6 +69,7 @@ def find(
     found += _iter_uncompared(context, accounting)
     found += _iter_unpruned(context, accounting)
     found += _iter_unrendered(context, accounting)
+    found += _iter_unknown_upgrade(context)
     # Report them at the files that the change touches.
     found = [_name_changed_files(gap, context) for gap in _drop_followed(found, context, result)]
     suppressions = diagnostics.parse_ignores(flags)
@@ -87,6 +91,17 @@ def _drop_followed(
         evaluated = followed.union(unused_providers.iter_cleaned_flags(gap.ref, *states))
         if details := tuple(name for name in gap.details if name not in evaluated):
             yield replace(gap, details=details)
+
+
+def _iter_unknown_upgrade(context: CommandContext) -> Iterator[Gap]:
+    """Yield an upgrade to a release that is predicted as another one, because it is not known."""
+    version = context.settings.kserve_release
+    if "kserve_release" in context.overlay.base_platform and kserve_controller.is_unknown(version):
+        # A chart's only object among the inputs is the ConfigMap that stands for its values.
+        by_name = {item.ref.name: item.origin for item in context.overlay.inputs}
+        origin = by_name.get(kserve_controller.NAME) or by_name.get(configmaps.NAME)
+        origins = (origin,) if origin else ()
+        yield Gap(Ref("", "Release", "", "kserve"), objects.UNKNOWN_RELEASE, origins, (version,))
 
 
 def _name_changed_files(gap: Gap, context: CommandContext) -> Gap:

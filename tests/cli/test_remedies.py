@@ -11,14 +11,15 @@ import yaml
 
 import ingressctl
 from ingressctl.api.annotations import keys, registry
-from ingressctl.api.kserve import releases
-from ingressctl.api.kserve.config import configmaps, known_settings
+from ingressctl.api.kserve import releases, upstream
+from ingressctl.api.kserve.config import config_checks, configmaps, known_settings
 from ingressctl.core import findings
 from ingressctl.core.controllers import controller, remedies
 from ingressctl.core.results.outcome import Finding
 from ingressctl.plan.checks import finding_report
 from tests import tiers
 from tests.cli.cli_runner import run
+from tools.upstream import field_types
 
 PLATFORMS = [
     *((setup, row.name) for setup in ("kserve", "beside") for row in releases.RELEASES),
@@ -104,12 +105,24 @@ def test_a_plan_on_an_old_release_is_not_sent_to_a_field_that_it_rejects():
     assert found["IC7201"].startswith("install ingressctl with rollouts")
 
 
+OLDEST, NEWEST = map(upstream.load_settings, (releases.OLDEST, releases.NEWEST))
 LIMITED_SETTINGS = {
-    *(".".join(path) for path in known_settings.LATER_FIELDS),
-    *(name for _, name in known_settings.LATER_KEYS),
+    *(
+        change.removeprefix("+ ").partition(".")[2]
+        for change in field_types.list_changes(
+            *map(upstream.load_types, (releases.OLDEST, releases.NEWEST))
+        )
+        if change.startswith("+ Inference")
+    ),
+    *(
+        name
+        for key in config_checks.MODELS
+        for name in NEWEST.config[key] - OLDEST.config.get(key, frozenset())
+        if not name.islower()
+    ),
     *(
         f"ingress.{name}"
-        for name in configmaps.IngressConfig.model_fields.keys() - known_settings.INGRESS_KEYS
+        for name in known_settings.list_ingress_extensions(configmaps.IngressConfig.model_fields)
     ),
     *(registry.BY_KEY.keys() - {keys.IGNORE}),
 }

@@ -17,7 +17,7 @@ from ingressctl.api import admission
 from ingressctl.api.admission import graphs
 from ingressctl.api.kserve import inferencegraphs
 from ingressctl.api.refs import Ref
-from ingressctl.api.schemas import unknown_fields
+from ingressctl.api.schemas import kserve_fields
 from ingressctl.core.compat.differences import BETTER, KSERVE, Compat
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Reader, Snapshot
@@ -110,7 +110,7 @@ def test_the_whole_graph_is_admitted() -> None:
     obj["spec"] = copy.deepcopy(WHOLE)
     admitted = admission.admit(obj, operation="create", config={}, differs=BETTER.is_enabled)
     assert admitted.refusals == ()
-    assert list(unknown_fields.find(obj)) == []
+    assert list(kserve_fields.find_unknown(obj)) == []
 
 
 @pytest.mark.slow
@@ -130,7 +130,7 @@ def test_any_graph_is_judged(obj: dict[str, Any], compat: Compat) -> None:
         )
         assert all(item.path and item.message and item.remedy for item in refused)
     admission.admit(obj, operation="create", config={}, differs=compat.is_enabled, peers=peers)
-    list(unknown_fields.find(obj))
+    list(kserve_fields.find_unknown(obj))
 
 
 @pytest.mark.slow

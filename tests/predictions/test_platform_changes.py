@@ -163,6 +163,73 @@ def test_an_upgrade_to_an_unknown_release_is_not_checked():
     assert "warning [IC1701]" in ask(GATE)
 
 
+INSTALLERS = [kserve_deployment, lambda version: helm_release("kserve-resources", version)]
+
+
+@pytest.mark.parametrize("install", INSTALLERS)
+@pytest.mark.parametrize(
+    ("old", "new"), [("0.21.0", "0.99.0"), ("0.22.0", "0.23.0"), ("0.98.0", "0.99.0")]
+)
+def test_an_upgrade_beyond_the_newest_release_is_not_checked(install, old, new):
+    write({"m.yaml": service(), "kserve.yaml": install(old)})
+    commit()
+    write({"kserve.yaml": install(new)})
+    output = ask(GATE)
+    assert f"kserve.yaml is not checked: it installs KServe {new}" in output
+    assert "Failed" in output
+
+
+@pytest.mark.parametrize("install", INSTALLERS)
+def test_running_an_unknown_release_blocks_no_other_edit(install):
+    write({"m.yaml": service(), "kserve.yaml": install("0.99.0")})
+    commit()
+    write({"m.yaml": edit(service(), {URI: "s3://m/2"})})
+    assert "Passed" in ask("check -f . -R --against git:HEAD")
+
+
+@pytest.mark.parametrize("install", INSTALLERS)
+@pytest.mark.parametrize("old", ["0.20.0", "0.22.0-rc1", "0.99.0"])
+def test_a_move_to_a_known_release_is_predicted(install, old):
+    write({"m.yaml": service(), "kserve.yaml": install(old)})
+    commit()
+    write({"kserve.yaml": install("0.21.0")})
+    output = ask("check -f . -R --against git:HEAD")
+    assert f"before the change: KServe {old}" in output
+    assert "it installs KServe" not in output
+    assert ("Passed" in output) == (install is kserve_deployment)  # a chart has further objects
+
+
+@pytest.mark.parametrize(
+    ("key", "is_checked"),
+    [
+        ("serving.kserve.io/drain-on-friday", False),
+        ("networking.kserve.io/zone", False),
+        ("serving.kserve.io/replaces-preset", False),
+        ("serving.kserve.io/disable-localmodel", True),
+        ("serving.kserve.io/logger-secret-name", True),
+        ("example.org/kserve.io", True),
+    ],
+)
+@pytest.mark.parametrize("field", ["labels", "annotations"])
+def test_an_edit_of_an_unknown_key_of_kserve_is_not_checked(key, is_checked, field):
+    marked = service()
+    marked["metadata"][field] = {**marked["metadata"].get(field, {}), key: "a"}
+    write({"m.yaml": service(), "kserve.yaml": kserve_deployment("0.22.0")})
+    commit()
+    write({"m.yaml": marked})
+    assert ("IC1701" not in ask(GATE)) == is_checked
+    commit()
+    write({"m.yaml": edit(marked, {URI: "s3://m/2"})})
+    assert "IC1701" not in ask(GATE)
+
+
+def test_correcting_a_misspelled_key_of_kserve_passes():
+    write({"m.yaml": service(annotations={"serving.kserve.io/autoscalerclass": "hpa"})})
+    commit()
+    write({"m.yaml": service(annotations={"serving.kserve.io/autoscalerClass": "hpa"})})
+    assert "Passed" in ask("check -f . -R --against git:HEAD")
+
+
 @pytest.mark.parametrize(
     ("chart", "version", "override", "expected"),
     [

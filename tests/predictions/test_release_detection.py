@@ -22,8 +22,10 @@ UPSTREAM = "kserve/kserve-controller"
         ("v0.15.0", "0.15.0"),
         ("0.16.0-rc1", "0.16"),
         ("0.20.7", "0.20"),
-        ("0.21", "master"),
-        ("1.0.0", "master"),
+        ("0.21", "0.21"),
+        ("0.22.0-rc1", "0.22"),
+        ("master", "0.22"),
+        ("1.0.0", "0.22"),
     ],
 )
 def test_a_version_selects_its_row(version, row):
@@ -83,16 +85,18 @@ def test_stored_objects_narrow_the_release_down(objects, version):
     assert (found and found.version) == version
 
 
-def test_a_split_shows_master_unless_ingressctl_wrote_it():
+def test_a_split_shows_0_21_unless_ingressctl_wrote_it():
     objects = simulate(
-        "master", config(enableGatewayApi=True), stored(service("Standard", canary=CANARY))
+        "0.21", config(enableGatewayApi=True), stored(service("Standard", canary=CANARY))
     )
-    assert kserve_release.infer(Snapshot.of(objects.values())).version == "master"
+    older = stored(service(), deploymentMode="Serverless", servingRuntimeName="r")
+    objects["InferenceService", "old"] = rename(older, "old")
+    assert kserve_release.infer(Snapshot.of(objects.values())) is None
     for name in ("m", "m-predictor"):
         objects["HTTPRoute", name]["metadata"]["managedFields"] = [
             {"manager": "ingressctl-inferenceservice"}
         ]
-    assert kserve_release.infer(Snapshot.of(objects.values())) is None
+    assert kserve_release.infer(Snapshot.of(objects.values())).version == "0.20"
 
 
 @pytest.fixture
@@ -112,7 +116,7 @@ def check(tmp_path, monkeypatch):
 
 def test_the_first_source_that_shows_a_release_decides(check):
     cluster = [manager(f"{UPSTREAM}:v0.17.1"), OLD]
-    assert "assuming KServe 0.20 (see --kserve-release)" in check("--setup", "kserve")
+    assert "assuming KServe 0.21 (see --kserve-release)" in check("--setup", "kserve")
     assert "assuming KServe 0.15.0 (from the stored" in check("--setup", "beside", cluster=[OLD])
     assert "kserve/kserve-controller-manager); KServe 0.17.1" in check(cluster=cluster)
     output = check(cluster=cluster, project='controller: {kserve-release: "0.14"}')
@@ -155,7 +159,8 @@ def test_the_repository_shows_the_release(check, files):
         ("--kserve-release 0.18", "set-up: KServe alone (from the flags); KServe 0.18"),
         ("--kserve-release 0.18 --provider istio", "set-up: ingressctl beside KServe"),
         ("--kserve-release 0.12", "warning: KServe 0.12 is not checked"),
-        ("--kserve-release 0.22", "KServe 0.22, assumed to act like master"),
+        ("--kserve-release 0.99", "KServe 0.99, assumed to act like 0.22"),
+        ("--kserve-release master", "KServe master, assumed to act like 0.22"),
         ("--kserve-release newest", "invalid --kserve-release value 'newest'"),
     ],
 )

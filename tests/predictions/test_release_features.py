@@ -55,19 +55,33 @@ def graph(annotations=None, **spec):
     }
 
 
+def get_since(feature):
+    """Return the release of a feature. A field is given by the name of its release."""
+    return feature if isinstance(feature, str) else feature.since
+
+
 def find_previous(feature):
-    return [row.name for row in releases.RELEASES if feature in row.lacking][-1]
+    return releases.RELEASES[releases.RELEASES.index(releases.find(get_since(feature))) - 1].name
 
 
 def test_a_feature_can_be_missing_from_a_range_of_releases():
     feature = Feature.ROUTE_LENGTH_COMPARISON
     names = [row.name for row in releases.RELEASES if feature in row.lacking]
-    assert (names[0], names[-1], feature.since) == ("0.16", "0.20", releases.DEVELOPMENT)
+    assert (names[0], names[-1], feature.since) == ("0.16", "0.20", "0.21")
 
 
 def test_each_feature_is_added_by_a_release():
-    assert releases.OLDEST.lacking == frozenset(Feature) - {Feature.ROUTE_LENGTH_COMPARISON}
-    assert not releases.find(releases.DEVELOPMENT).lacking
+    names = {release.name for release in releases.RELEASES}
+    assert {feature.since for feature in Feature} <= names
+    assert {feature for feature in Feature if feature.dropped_in} == releases.NEWEST.lacking
+
+
+def test_an_unstated_release_is_the_stable_one_and_master_is_the_newest():
+    assert releases.find("") == releases.STABLE
+    assert "-" not in releases.STABLE.tag
+    assert releases.find(releases.DEVELOPMENT) == releases.find("0.99") == releases.NEWEST
+    for release in releases.RELEASES:
+        assert releases.find(release.tag) == release
 
 
 # A pattern that the object has with the feature, or with "!" only without it.
@@ -95,12 +109,7 @@ EFFECTS = [
     (Feature.FULL_STOP, [service(annotations=STOP)], "Ingress m", "!m-a.example.com"),
     (Feature.FULL_STOP, [graph(STOP)], "Deployment g", "!router"),
     (Feature.KNATIVE_STOP, [service("Serverless", STOP)], "VirtualService m", "!m.a"),
-    (
-        Feature.ROUTER_TIMEOUTS,
-        [graph(routerTimeouts={"serverRead": 7})],
-        "Deployment g",
-        "serverRead",
-    ),
+    ("0.16", [graph(routerTimeouts={"serverRead": 7})], "Deployment g", "serverRead"),
     (
         Feature.RECORDED_MODE,
         [stored(service(None), deploymentMode="RawDeployment")],
@@ -127,7 +136,7 @@ def test_a_feature_has_its_effect_from_its_release_on(feature, objects, name, pa
         result = simulate(release, config(), *objects).get(tuple(name.split()))
         return bool(re.search(pattern.lstrip("!"), json.dumps(result))) != pattern.startswith("!")
 
-    assert (has_effect(find_previous(feature)), has_effect(feature.since)) == (False, True)
+    assert (has_effect(find_previous(feature)), has_effect(get_since(feature))) == (False, True)
 
 
 def test_an_unready_canary_takes_replicas_on_0_20():
@@ -209,17 +218,22 @@ USES = [
         Feature.OPTIONAL_AUTO_UPDATE,
         [service(annotations={"serving.kserve.io/disable-auto-update": "true"})],
     ),
-    (Feature.ROUTER_TIMEOUTS, [graph(routerTimeouts={"serverRead": 7})]),
+    ("0.16", [graph(routerTimeouts={"serverRead": 7})]),
     (Feature.KNATIVE_STOP, [service("Serverless", STOP)]),
-    (Feature.ROUTER_POD_FIELDS, [graph(serviceAccountName="router")]),
-    (Feature.PREDICTION_MAPPING, [MAPPING]),
-    (Feature.AUTO_SCALING, [service(predictor={"model": MODEL, "autoScaling": {"metrics": []}})]),
+    ("0.15.0", [graph(serviceAccountName="router")]),
+    ("0.16", [MAPPING]),
+    ("0.15.0", [service(predictor={"model": MODEL, "autoScaling": {"metrics": []}})]),
     (
-        Feature.STORAGE_CONTAINER_NAME,
+        "0.20",
         [service(predictor={"model": MODEL, "storageContainerName": "s"})],
     ),
-    (Feature.LISTENER_NAMES, [llm(gateway={"refs": [{"name": "edge", "sectionName": "tls"}]})]),
-    (Feature.TRAFFIC_GROUPS, [llm(route={"group": "chat", "weight": 0})]),
+    ("0.18", [llm(gateway={"refs": [{"name": "edge", "sectionName": "tls"}]})]),
+    ("0.20", [llm(route={"group": "chat", "weight": 0})]),
+    ("0.21", [service(tracing={})]),
+    ("0.20", [service(predictor={"model": {**MODEL, "confidential": {"enabled": True}}})]),
+    ("0.22", [service(predictor={"model": MODEL, "evictionResponders": [{"name": "a.org/b"}]})]),
+    ("0.22", [config(routeRuleNaming="unique"), service()]),
+    ("0.22", [service(annotations={"serving.kserve.io/kernelcache-supported": "true"})]),
     (Feature.GATEWAY_API, [GATEWAY_API, service()]),
     (Feature.METADATA_LISTS, [LISTS, service()]),
     (Feature.HEADLESS_SERVICES, [HEADLESS, service()]),
@@ -232,9 +246,9 @@ USES = [
 
 @pytest.mark.parametrize(("feature", "objects"), USES)
 def test_one_finding_names_the_release_that_adds_a_feature(check, feature, objects):
-    since = "after 0.20" if feature.since == releases.DEVELOPMENT else feature.since
-    pattern = re.compile(rf"(needs|before|since)( KServe| a release)? {re.escape(since)}")
-    found = [check(release, *objects) for release in (find_previous(feature), feature.since)]
+    since = get_since(feature)
+    pattern = re.compile(rf"(needs|before|since)( KServe)? {re.escape(since)}")
+    found = [check(release, *objects) for release in (find_previous(feature), since)]
     assert [sum(bool(pattern.search(text)) for _, text in part) for part in found] == [1, 0], found
 
 

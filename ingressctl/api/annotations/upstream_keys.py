@@ -1,13 +1,15 @@
 """Find the KServe or Knative label or annotation that a key misspells or misplaces.
 
 Both projects ignore a key that they do not know. They also have keys that ingressctl does not read,
-and add more with each release, so a key counts as misspelled only if it is very close to one here.
+and add more with each release, so a key counts as misspelled only if it is very close to one here,
+and no known release of KServe declares it.
 """
 
 import re
 from functools import lru_cache
 
 from ingressctl.api.formats.messages import spelling
+from ingressctl.api.kserve import upstream
 
 _NAMES_BY_DOMAIN = {
     "autoscaling.knative.dev": (
@@ -43,6 +45,11 @@ KEYS = tuple(
     f"{domain}/{name}" for domain, names in _NAMES_BY_DOMAIN.items() for name in names.split()
 )
 """The keys that users set, preferred spelling first. `visibility_mistakes` covers visibility."""
+
+UNMODELED_KEYS = frozenset(
+    f"serving.kserve.io/{name}" for name in ("enable-disaggregated-set", "replaces-preset")
+)
+"""The keys that KServe declares, and whose effect on requests is not predicted."""
 
 _LABELS = frozenset(
     {
@@ -88,9 +95,20 @@ def find_field(key: str) -> str:
 
 def is_invented(key: str) -> bool:
     """Return whether a key asks KServe for routing or protection, for which it has no such key."""
-    if not key.startswith(_KSERVE_PREFIXES) or key in KEYS:
+    if not key.startswith(_KSERVE_PREFIXES) or key in KEYS or upstream.is_declared_key(key):
         return False
     return _TRAFFIC_TOPIC.search(_normalize(key.partition("/")[2])) is not None
+
+
+def is_unchecked(key: str) -> bool:
+    """Return whether KServe may act on a key in a way that is not predicted.
+
+    That is so if no known release declares it, unless it merely misspells a known key.
+    """
+    if key in UNMODELED_KEYS:
+        return True
+    is_known = not upstream.has_kserve_prefix(key) or key in KEYS or upstream.is_declared_key(key)
+    return not (is_known or find_meant(key))
 
 
 def find_similar(key: str) -> str:
@@ -113,7 +131,7 @@ def is_invalid_flag(key: str, value: object) -> bool:
 def find_meant(key: str) -> str:
     """Return the key that this one misspells, or "" if it is correct or unrelated."""
     domain, _, name = key.lower().rpartition("/")
-    if key in KEYS or len(key) > _MAX_LENGTH or "." not in domain:
+    if key in KEYS or len(key) > _MAX_LENGTH or "." not in domain or upstream.is_declared_key(key):
         return ""
     name = _normalize(name)
     domains = [known for known in _NAMES_BY_DOMAIN if _is_within(domain, known, 2)]

@@ -10,7 +10,7 @@ from typing import Any
 import msgspec
 
 from ingressctl.api.formats.go.integers import Int32, Int64
-from ingressctl.api.formats.mappings import get_mapping
+from ingressctl.api.formats.mappings import get_mapping, get_text
 from ingressctl.api.formats.messages import msgspec_errors
 from ingressctl.api.kinds import CLUSTER_SERVING_RUNTIME, SERVING_RUNTIME
 from ingressctl.api.refs import MAPPINGS, Owner, Raw, Ref, annotations_of, kind_of, owner_of, ref_of
@@ -22,6 +22,8 @@ COMPONENTS = ("predictor", *OPTIONAL_COMPONENTS)
 
 MODE_ANNOTATION = "serving.kserve.io/deploymentMode"
 STOP_ANNOTATION = "serving.kserve.io/stop"
+SUSPEND = "suspend"
+"""The field of the spec that stops a service too. No release of KServe acts on it yet."""
 WORKERS_PATH = "spec.predictor.workerSpec"
 SOURCE_URI_ANNOTATION = "internal.serving.kserve.io/storage-initializer-sourceuri"
 """The URI of the model that a pod loads."""
@@ -101,6 +103,7 @@ class Spec(msgspec.Struct, frozen=True, gc=False):
     transformer: Component | None = None
     explainer: Component | None = None
     canary: list[Canary] | None = None
+    suspend: bool | None = None
 
 
 class Metadata(msgspec.Struct, frozen=True, gc=False):
@@ -170,8 +173,8 @@ class InferenceService:
         """Whether canaries appear in the spec or are still listed in the status."""
         self.entry = "predictor" if self.spec.transformer is None else "transformer"
         """The component that requests reach first."""
-        self.stopped = can_stop and self.annotations.get(STOP_ANNOTATION, "").lower() == "true"
-        """Whether the stop annotation is "true", ignoring case."""
+        self.stopped = can_stop and bool(describe_stop(raw))
+        """Whether the service asks for no pods and no routes, and its controller obeys."""
 
     def with_raw(self, raw: Raw) -> InferenceService:
         """Return the view of an edited copy of the service."""
@@ -312,3 +315,10 @@ def is_tag_routing_requested(annotations: Mapping[str, str]) -> bool:
 def is_latest_tag_requested(annotations: Mapping[str, str]) -> bool:
     """Return whether Knative mode tags the latest revision. As in KServe, the case matters."""
     return annotations.get(TAG_ANNOTATION) == "true"
+
+
+def describe_stop(obj: Raw) -> str:
+    """Name the setting that asks to stop an object of KServe's, or return "" if none does."""
+    if get_text(obj, "metadata", "annotations", STOP_ANNOTATION).lower() == "true":
+        return f"the annotation {STOP_ANNOTATION}"
+    return f"spec.{SUSPEND}" if get_mapping(obj, "spec").get(SUSPEND) is True else ""

@@ -31,7 +31,17 @@ def may_change_release(before: Raw, after: Raw) -> bool:
     if not is_running(after) or _get_image(before) == _get_image(after):
         return False
     old, new = read_version(before), read_version(after)
-    return not (old and new) or releases.find(old) != releases.find(new)
+    return not (old and new) or is_upgrade(old, new)
+
+
+def is_upgrade(old: str, new: str) -> bool:
+    """Return whether a version may act differently from the one that it replaces."""
+    return old != new and (is_unknown(new) or releases.find(old) != releases.find(new))
+
+
+def is_unknown(version: str) -> bool:
+    """Return whether a version is outside the table, so that it is predicted as another one."""
+    return releases.is_too_new(version) or releases.is_too_old(version)
 
 
 def _get_image(deployment: Raw) -> str:

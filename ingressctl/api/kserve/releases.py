@@ -80,8 +80,6 @@ class Feature(Enum):
         "each reconcile deletes them, so the model never starts; releases before 0.20 kept them",
     )
     CANARY_FIELDS = "workloads", "`spec.canary` or `spec.predictor.name`", _NO_FIELD
-    TRAFFIC_GROUPS = "workloads", "`router.route.group` or `weight`", _NO_FIELD
-    STORAGE_CONTAINER_NAME = "workloads", "`storageContainerName`", _NO_FIELD
     VLLM_RUNTIME = "workloads", "the runtime `kserve-vllmserver`", "vLLM has no default runtime"
     NORMALIZED_MODE = (
         "workloads",
@@ -104,7 +102,6 @@ class Feature(Enum):
         "plain HTTP in a Standard-mode `status.address`",
         "the address has the scheme `urlScheme`",
     )
-    LISTENER_NAMES = "workloads", "`sectionName` in `router.gateway.refs`", _NO_FIELD
     BLOCKED_ENV = "workloads", "rejecting the variable `PYTHONPATH`", "the variable is accepted"
     HEADLESS_PORT = "routes", "a port in a headless address", "the address has no port"
     FORMAT_ANNOTATION = "workloads", "the annotation `modelFormat`", "the webhook does not add it"
@@ -144,9 +141,6 @@ class Feature(Enum):
         "dropping the suffix `-default`",
         "an existing `NAME-predictor-default` and its host stay in use",
     )
-    ROUTER_TIMEOUTS = "workloads", "`spec.routerTimeouts`", _NO_FIELD
-    PREDICTION_MAPPING = "workloads", "`mapPredictionsToInstances`", _NO_FIELD
-    STORAGE_URIS = "workloads", "`storageUris`", _NO_FIELD
     MODEL_NAME_CHECK = "workloads", "rejecting `spec.predictor.model.name`", "the field is accepted"
     KNATIVE_STOP = (
         "workloads",
@@ -165,8 +159,6 @@ class Feature(Enum):
         "only the built-in lists apply",
     )
     HEADLESS_SERVICES = "workloads", "`serviceClusterIPNone`", "every Service has a cluster IP"
-    AUTO_SCALING = "workloads", "`autoScaling`", _NO_FIELD
-    ROUTER_POD_FIELDS = "workloads", "a router's service account or node selection", _NO_FIELD
     GRAPH_KIND_LABEL = "workloads", "the label `serving.kserve.io/kind`", "routers lack it"
     MULTI_NODE = "workloads", "`workerSpec`", _NO_FIELD
     PATH_EXPLAIN = (
@@ -246,8 +238,6 @@ _ROWS = (
             Feature.GATEWAY_API,
             Feature.METADATA_LISTS,
             Feature.HEADLESS_SERVICES,
-            Feature.AUTO_SCALING,
-            Feature.ROUTER_POD_FIELDS,
             Feature.GRAPH_KIND_LABEL,
         ),
     ),
@@ -262,9 +252,6 @@ _ROWS = (
             Feature.PARTIAL_ROUTE_COMPARISON,
             Feature.OPTIONAL_AUTO_UPDATE,
             Feature.PLAIN_NAMES,
-            Feature.ROUTER_TIMEOUTS,
-            Feature.PREDICTION_MAPPING,
-            Feature.STORAGE_URIS,
             Feature.MODEL_NAME_CHECK,
         ),
         drops=(Feature.ROUTE_LENGTH_COMPARISON,),
@@ -287,7 +274,6 @@ _ROWS = (
             Feature.OPTIONAL_ROUTE_TIMEOUT,
             Feature.HTTP_ADDRESS,
             Feature.BLOCKED_ENV,
-            Feature.LISTENER_NAMES,
         ),
     ),
     _Row("0.19", "v0.19.0", adds=(Feature.NORMALIZED_MODE, Feature.COMPLETE_SPLITTER)),
@@ -297,8 +283,6 @@ _ROWS = (
         adds=(
             Feature.CANARY_FIELDS,
             Feature.VLLM_RUNTIME,
-            Feature.TRAFFIC_GROUPS,
-            Feature.STORAGE_CONTAINER_NAME,
             Feature.CANARY_MODEL_NAME,
         ),
         drops=(Feature.KEPT_WORKERS,),

@@ -1,8 +1,8 @@
 """Generate CustomResourceDefinitions from the admission models.
 
 A test keeps the files in crds/ in sync with this output. Schemas are structural: references are
-inlined and null is removed. Components and containers preserve unknown fields, so that they accept
-any pod or container field.
+inlined and null is removed. Every level preserves unknown fields, so that installing these CRDs in
+the place of KServe's drops nothing that is stored.
 """
 
 from collections.abc import Iterable, Mapping

@@ -1,8 +1,6 @@
-"""Detection of unknown InferenceService and InferenceGraph fields.
+"""Find the fields of an object that a tree of names lacks, and tell typos from newer fields.
 
-The API server prunes such a field, unless a newer CRD has it. Known names come from the
-admission models and from the inlined Kubernetes pod and container types. Fields nested inside other
-pod fields are not checked.
+The API server prunes such a field, unless a newer CRD has it.
 """
 
 import re
@@ -12,10 +10,6 @@ from typing import Any, NamedTuple
 
 from ingressctl.api import limits
 from ingressctl.api.formats.messages import spelling
-from ingressctl.api.kserve.inferenceservices import FRAMEWORKS
-from ingressctl.api.kserve.models import inferencegraphs as graphs
-from ingressctl.api.kserve.models import inferenceservices as models
-from ingressctl.api.kserve.models import pods
 from ingressctl.api.refs import Raw
 
 _OBJECT = frozenset({"apiVersion", "kind", "metadata", "spec", "status"})
@@ -24,37 +18,21 @@ _METADATA = frozenset(
     "generateName generation labels managedFields name namespace ownerReferences "
     "resourceVersion selfLink uid".split()
 )
-_POD = frozenset(
-    "activeDeadlineSeconds affinity automountServiceAccountToken containers dnsConfig dnsPolicy "
-    "enableServiceLinks ephemeralContainers hostAliases hostIPC hostNetwork hostPID hostUsers "
-    "hostname hostnameOverride imagePullSecrets initContainers nodeName nodeSelector os overhead "
-    "preemptionPolicy priority priorityClassName readinessGates resourceClaims resources "
-    "restartPolicy runtimeClassName schedulerName schedulingGates schedulingGroup "
-    "securityContext serviceAccount serviceAccountName setHostnameAsFQDN shareProcessNamespace "
-    "subdomain terminationGracePeriodSeconds tolerations topologySpreadConstraints volumes "
-    "workloadRef".split()
-)
-_CONTAINER = frozenset(
-    "args command env envFrom image imagePullPolicy lifecycle livenessProbe name ports "
-    "readinessProbe resizePolicy resources restartPolicy restartPolicyRules securityContext "
-    "startupProbe stdin stdinOnce terminationMessagePath terminationMessagePolicy tty "
-    "volumeDevices volumeMounts workingDir".split()
-)
-_EXTRA_COMPONENT_FIELDS = frozenset({"scaleMetricType", "storageContainerName"})
-"""Valid component fields that the admission models do not declare."""
 
 
 class FieldTree(NamedTuple):
     """The valid field names at one level, and the subtrees to check below them.
 
     For a map with arbitrary keys, `each` is the subtree for every value. An open level accepts any
-    name, and checks only its `children`.
+    name, and checks only its `children`. A detail, such as a pod's affinity, is checked too, but a
+    field elsewhere is never assumed to belong in it.
     """
 
     names: frozenset[str]
     children: Mapping[str, FieldTree]
     each: FieldTree | None = None
     is_open: bool = False
+    is_detail: bool = False
 
 
 class UnknownField(NamedTuple):
@@ -65,10 +43,9 @@ class UnknownField(NamedTuple):
     known: str
 
 
-def find(obj: Raw, tree: FieldTree | None = None) -> Iterator[UnknownField]:
-    """Yield the object's unknown fields in document order. KServe kinds need no `tree`."""
-    found = _find_in(obj, tree or FIELD_TREES.get(str(obj.get("kind")), UNCHECKED), "")
-    return islice(found, limits.MAX_FINDINGS)
+def find(obj: Raw, tree: FieldTree) -> Iterator[UnknownField]:
+    """Yield the object's unknown fields in document order."""
+    return islice(_find_in(obj, tree, ""), limits.MAX_FINDINGS)
 
 
 def may_be_newer(field: UnknownField, tree: FieldTree) -> bool:
@@ -92,26 +69,18 @@ def find_home(field: UnknownField, tree: FieldTree) -> str:
 def _iter_paths(level: FieldTree, name: str) -> Iterator[list[str]]:
     if name in level.names:
         yield [name]
-    below = {"*": level.each} if level.each else level.children
-    for key, inner in below.items():
+    for key, inner in _list_below(level).items():
         yield from ([key, *path] for path in _iter_paths(inner, name))
 
 
-def prune_container(container: Raw) -> Raw:
-    """Drop the misspelled and misplaced fields of a service's container, as the API server does."""
-    if container.keys() <= _CONTAINER:
-        return container
-    tree = FIELD_TREES["InferenceService"]
-    unknown = find(container, _make_tree(_MODEL_FIELDS))
-    dropped = {field.name for field in unknown if not may_be_newer(field, tree)}
-    kept = container.keys() - dropped - (_MODEL_FIELDS - _CONTAINER)
-    return {name: value for name, value in container.items() if name in kept}
+def _list_below(level: FieldTree) -> Mapping[str, FieldTree]:
+    below = {"*": level.each} if level.each else level.children
+    return {key: inner for key, inner in below.items() if not inner.is_detail}
 
 
 def _has_name(level: FieldTree, name: str) -> bool:
-    below = (*level.children.values(), *filter(None, [level.each]))
     is_here = name in level.names or bool(spelling.find_other_number(name, level.names))
-    return is_here or any(_has_name(inner, name) for inner in below)
+    return is_here or any(_has_name(inner, name) for inner in _list_below(level).values())
 
 
 def _suggest(name: str, level: FieldTree) -> str:
@@ -134,10 +103,6 @@ def _find_in(value: Any, level: FieldTree, path: str) -> Iterator[UnknownField]:
             yield from _find_in(inner, level.children[name], field_path)
 
 
-def _make_tree(names: frozenset[str], **children: FieldTree) -> FieldTree:
-    return FieldTree(names, children)
-
-
 def build_tree(leaves: str = "", /, **children: FieldTree) -> FieldTree:
     """Build a tree from space-separated leaf names and named subtrees."""
     return FieldTree(frozenset((*leaves.split(), *children)), children)
@@ -145,65 +110,8 @@ def build_tree(leaves: str = "", /, **children: FieldTree) -> FieldTree:
 
 def build_object_tree(spec: FieldTree) -> FieldTree:
     """Return the tree of a Kubernetes object with the given spec."""
-    return _make_tree(_OBJECT, metadata=METADATA, spec=spec)
+    return FieldTree(_OBJECT, {"metadata": METADATA, "spec": spec})
 
 
-def _get_field_names(*kinds: type[pods.StrictModel]) -> frozenset[str]:
-    return frozenset(name for kind in kinds for name in kind.model_fields)
-
-
-def _build_component_tree(kind: type[models.Component], **children: FieldTree) -> FieldTree:
-    names = _get_field_names(kind) | _POD | _EXTRA_COMPONENT_FIELDS
-    return _make_tree(names, **POD_SPEC.children, **children)
-
-
-def _build_predictor_tree() -> FieldTree:
-    framework = _make_tree(_get_field_names(models.Framework) | _CONTAINER)
-    model = _make_tree(_MODEL_FIELDS, modelFormat=_make_tree(_get_field_names(models.ModelFormat)))
-    workers = _make_tree(
-        _get_field_names(pods.WorkerSpec) | _POD, containers=_make_tree(_CONTAINER)
-    )
-    kinds = dict.fromkeys(FRAMEWORKS, framework)
-    return _build_component_tree(models.Predictor, model=model, workerSpec=workers, **kinds)
-
-
-def _build_service_tree() -> FieldTree:
-    predictor = _build_predictor_tree()
-    art = _make_tree(_get_field_names(models.Framework) | _CONTAINER | {"type", "config"})
-    spec = _make_tree(
-        _get_field_names(models.Spec),
-        predictor=predictor,
-        tracing=_make_tree(_get_field_names(models.Tracing)),
-        transformer=_build_component_tree(models.Transformer),
-        explainer=_build_component_tree(models.Explainer, art=art),
-        canary=_make_tree(_get_field_names(models.Canary), predictor=predictor),
-    )
-    return build_object_tree(spec)
-
-
-def _build_graph_tree() -> FieldTree:
-    step = _make_tree(
-        _get_field_names(graphs.Step),
-        retries=_make_tree(_get_field_names(graphs.Retries)),
-        fallback=_make_tree(_get_field_names(graphs.Fallback)),
-    )
-    node = _make_tree(_get_field_names(graphs.Node), steps=step)
-    spec = _make_tree(
-        _get_field_names(graphs.Spec),
-        nodes=FieldTree(frozenset(), {}, node),
-        routerTimeouts=_make_tree(_get_field_names(graphs.RouterTimeouts)),
-        resources=_make_tree(frozenset({"requests", "limits", "claims"})),
-    )
-    return build_object_tree(spec)
-
-
-_MODEL_FIELDS = _get_field_names(models.Model) | _CONTAINER
 UNCHECKED = FieldTree(frozenset(), {}, is_open=True)
-METADATA = _make_tree(_METADATA)
-POD_SPEC = _make_tree(
-    _POD, containers=_make_tree(_CONTAINER), initContainers=_make_tree(_CONTAINER)
-)
-FIELD_TREES: Mapping[str, FieldTree] = {
-    "InferenceService": _build_service_tree(),
-    "InferenceGraph": _build_graph_tree(),
-}
+METADATA = FieldTree(_METADATA, {})

@@ -28,7 +28,7 @@ the simulation of the baseline the settings that the transitions have changed.
 from collections.abc import Mapping
 from typing import Any
 
-from ingressctl.api.kserve import releases
+from ingressctl.api.kserve import kserve_controller
 from ingressctl.api.records import Record, replace
 from ingressctl.cli.inputs import controller_setup
 from ingressctl.cli.inputs.controller_setup import Layer, ResolvedSetup
@@ -158,7 +158,7 @@ def _get_if_known(release: FoundRelease | None) -> FoundRelease | None:
 
 def _upgrade_kserve(platform: _Platform, declared: FoundRelease | None) -> _Platform:
     old, new = platform.release, _get_if_known(declared)
-    if not (old and new) or releases.find(old.version) == releases.find(new.version):
+    if not (old and new and kserve_controller.is_upgrade(old.version, new.version)):
         return platform
     layer = Layer(new.source, {"kserve_release": new.version})
     return replace(platform, layers=(layer, *platform.layers))

@@ -8,9 +8,9 @@ from typing import TYPE_CHECKING
 from ingressctl.api.formats.mappings import omit_empty, omit_keys
 from ingressctl.api.formats.merge_patch import build_merge_patch
 from ingressctl.api.formats.messages import masking
-from ingressctl.api.kserve.config import known_settings
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, annotations_of, labels_of
+from ingressctl.api.schemas import kserve_fields
 from ingressctl.cli import options
 from ingressctl.cli.inputs import cluster_reader
 from ingressctl.cli.inputs.command_context import CommandContext
@@ -125,7 +125,7 @@ def _to_review(item: InputObject, verdict: Verdict, controller: Controller) -> R
             codes.REJECTED_AT_ADMISSION,
             item.ref,
             text=f"the cluster rejects it: {message}",
-            remedy=_suggest_fix(message, controller),
+            remedy=_suggest_fix(message, item.obj, controller),
         )
         return ReviewResult(item.obj, (rejection,))
     # The UID and times of a dry run are invented, and would make a new object look stored.
@@ -138,13 +138,12 @@ def _to_review(item: InputObject, verdict: Verdict, controller: Controller) -> R
     return ReviewResult({**item.obj, **written, "metadata": metadata}, warnings=warnings)
 
 
-def _suggest_fix(message: str, controller: Controller) -> str:
-    for path, feature in known_settings.LATER_FIELDS.items():
-        field = r"\.".join(path).replace(r"\.*", r"[.\[][^.\s]+")
-        if re.search(rf'unknown field "{field}"|\.{field}: field not declared', message):
-            if not controller.workloads.varies_by_release:
-                return UPDATE_CRDS
-            return f"remove the field, which needs KServe {feature.since}"
+def _suggest_fix(message: str, obj: Raw, controller: Controller) -> str:
+    found = re.search(r'unknown field "([^"]+)"|\.(spec\S+): field not declared', message)
+    if found and (since := kserve_fields.find_first_release(obj["kind"], found[1] or found[2])):
+        if not controller.workloads.varies_by_release:
+            return UPDATE_CRDS
+        return f"remove the field, which needs KServe {since.name}"
     return "correct the manifest; kubectl apply would fail with the same message"
 
 

@@ -8,7 +8,7 @@ from functools import lru_cache
 from typing import Literal
 
 from ingressctl.api.kserve import releases
-from ingressctl.api.kserve.releases import NO_FEATURES, Feature, Features
+from ingressctl.api.kserve.releases import NO_FEATURES, Feature, Features, Release
 from ingressctl.api.records import Record, replace
 
 Setup = Literal["kserve", "beside", "ingressctl"]
@@ -85,6 +85,8 @@ class Controller(Record, kw_only=True):
     """Whether the keys that disable routing address only the other program."""
     drives_revisions: bool = False
     """Whether rollout plans steer the revisions that KServe creates in Knative mode."""
+    release: Release | None = None
+    """The release whose CRDs, webhooks and runtimes are installed, if KServe runs."""
     lacking: Features = NO_FEATURES
     """The features that are missing because an older release of KServe writes their part."""
 
@@ -168,9 +170,10 @@ def describe(setup: Setup, kserve_release: str, *, has_rollouts: bool = False) -
         "routes": controller.routes is _KSERVE_ROUTES,
         "workloads": controller.workloads is _KSERVE_WORKLOADS,
     }
-    missing = releases.find(kserve_release).lacking
+    release = releases.find(kserve_release)
     return replace(
         controller,
         drives_revisions=has_rollouts and is_kserve["workloads"],
-        lacking=frozenset(feature for feature in missing if is_kserve[feature.part]),
+        release=release if is_kserve["workloads"] else None,
+        lacking=frozenset(feature for feature in release.lacking if is_kserve[feature.part]),
     )

@@ -8,12 +8,12 @@ from collections.abc import Iterable, Iterator
 from itertools import islice
 
 from ingressctl.api import limits
+from ingressctl.api.kserve.inferenceservices import GROUP
 from ingressctl.api.refs import Raw, Ref, ref_of, uid_of
-from ingressctl.api.schemas import knative_fields
+from ingressctl.api.schemas import knative_fields, kserve_fields
 from ingressctl.api.schemas.acceptance import schema
 from ingressctl.api.schemas.acceptance.kinds import KINDS, load_schema
 from ingressctl.api.schemas.unknown_fields import FieldTree
-from ingressctl.core.kinds import LLM_CONFIG, LLM_INFERENCE_SERVICE
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.source import field_findings
 from ingressctl.core.source.checks import CheckContext, get_spec
@@ -49,25 +49,19 @@ def check_objects(objects: Iterable[Raw]) -> Iterator[Finding]:
             continue  # admission reports it
         yield from annotation_checks.find_mistakes(obj)
         source = registry.BY_KIND.get(ref.group_kind)
+        if ref.group == GROUP:
+            yield from _check_fields(obj, kserve_fields.get_tree(ref.kind))
         if source and source.checks.of_manifest:
             yield from source.checks.of_manifest(obj)
         if not obj["metadata"].get("ownerReferences"):  # or else a controller generated it
             yield from _check_fields(obj, knative_fields.FIELD_TREES.get(ref.group_kind))
             if ref.group in _ROUTING_GROUPS:
                 yield from _check_routing_object(obj, ref)
-            if ref.group_kind in (LLM_CONFIG, LLM_INFERENCE_SERVICE):
-                yield from _check_llm_fields(obj)
             yield from _check_variables(obj, ref)
 
 
 def _check_fields(obj: Raw, tree: FieldTree | None) -> Iterator[Finding]:
     return field_findings.report(obj, tree) if tree else iter(())
-
-
-def _check_llm_fields(obj: Raw) -> Iterator[Finding]:
-    from ingressctl.api.schemas import llm_fields  # noqa: PLC0415 - it imports the route schemas
-
-    return field_findings.report(obj, llm_fields.FIELD_TREE)
 
 
 def _check_routing_object(obj: Raw, ref: Ref) -> Iterator[Finding]:

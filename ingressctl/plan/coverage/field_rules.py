@@ -15,7 +15,7 @@ from collections.abc import Iterable, Mapping
 from functools import lru_cache
 from typing import Literal
 
-from ingressctl.api.annotations import descriptive
+from ingressctl.api.annotations import descriptive, upstream_keys
 from ingressctl.api.records import Record
 from ingressctl.api.refs import Kind
 from ingressctl.core.kinds import (
@@ -26,6 +26,7 @@ from ingressctl.core.kinds import (
     GRPC_ROUTE,
     HTTP_PROXY,
     HTTP_ROUTE,
+    INFERENCE_SERVICE,
     INGRESS,
     INGRESS_CLASS,
     ISTIO_GATEWAY,
@@ -220,10 +221,11 @@ RULES: Mapping[Kind, FieldRules] = {
     **{
         ("serving.kserve.io", kind): _WHOLE
         for kind in (
-            *("ClusterServingRuntime", "ClusterStorageContainer", "InferenceGraph"),
-            *("InferenceService", "ServingRuntime"),
+            *("ClusterServingRuntime", "ClusterStorageContainer"),
+            *("InferenceGraph", "ServingRuntime"),
         )
     },
+    INFERENCE_SERVICE: FieldRules(unchecked="spec.suspend=true", evaluated="spec"),
     **{
         ("source.toolkit.fluxcd.io", kind): FieldRules(
             evaluated="spec.ignore", inert="spec.{interval,timeout,secretRef,provider,verify}"
@@ -336,6 +338,8 @@ def get_metadata_key(leaf: Leaf) -> str:
 def _classify_key(key: str, value: str, *, is_route_annotation: bool) -> Treatment:
     """Return how a change of a label or annotation is treated."""
     if (key, value) == _OPENSHIFT_ROUTE_LABEL or _DEPLOYMENT_KEYS.fullmatch(key):
+        return "unchecked"
+    if upstream_keys.is_unchecked(key):
         return "unchecked"
     if _READ_KEYS.fullmatch(key):
         return "evaluated"

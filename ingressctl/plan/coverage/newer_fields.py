@@ -5,7 +5,7 @@
 
 from ingressctl.api.formats.messages import field_paths
 from ingressctl.api.refs import Raw, kind_of
-from ingressctl.api.schemas import knative_fields, unknown_fields
+from ingressctl.api.schemas import knative_fields, kserve_fields
 from ingressctl.core.source import field_findings
 from ingressctl.finding_codes import codes
 
@@ -17,7 +17,7 @@ def list_changed(before: Raw | None, after: Raw | None) -> list[str]:
     group, kind = kind_of(after)
     tree = knative_fields.FIELD_TREES.get((group, kind))
     if group == "serving.kserve.io":
-        tree = unknown_fields.FIELD_TREES.get(kind)
+        tree = kserve_fields.get_tree(kind)
     if tree is None:
         return []
     paths = dict.fromkeys(

@@ -6,6 +6,7 @@ from functools import cached_property
 
 from ingressctl.api.formats.mappings import get_list, get_mapping, get_text
 from ingressctl.api.kserve.config import configmaps
+from ingressctl.api.kserve.inferenceservices import SUSPEND
 from ingressctl.api.records import Record
 from ingressctl.api.refs import Raw, Ref, controller_of, labels_of, ref_of
 from ingressctl.core.kinds import (
@@ -71,6 +72,10 @@ CONTROLLER_SETTINGS = Cause(
     "it changes the controller's {details}, which the prediction does not follow",
     "preview again with the new flags, or with the CLI of the new image, then accept the change",
 )
+UNKNOWN_RELEASE = Cause(
+    "it installs KServe {details}, which this release of ingressctl does not know",
+    "upgrade ingressctl, or read KServe's release notes and accept the change",
+)
 MESH_MEMBERSHIP = Cause(
     "it changes how pods join the mesh, and with that whether {details} is enforced",
     "keep the sidecars, or protect the models in another way; then accept the change",
@@ -119,6 +124,8 @@ class Accounting:
     """The objects that fail to reconcile before the change, and that it does not repair."""
     may_be_openshift_ai: bool = True
     """Whether a controller that is not simulated may publish a graph that is labeled exposed."""
+    has_kserve: bool = True
+    """Whether KServe writes the workloads, and not ingressctl."""
 
     @cached_property
     def related(self) -> RelatedObjects:
@@ -239,7 +246,9 @@ class Accounting:
         return change.ref.group_kind == AUTHORIZATION_POLICY and self._guards_other_hosts(change)
 
     def _drop_harmless_fields(self, found: list[Leaf], change: ObjectChange) -> list[Leaf]:
-        """Drop a new model's usual annotations, and a label that only OpenShift AI reads."""
+        """Drop a new model's usual annotations, and what only another controller may act on."""
+        if not self.has_kserve:
+            found = [leaf for leaf in found if leaf.path != ("spec", SUSPEND)]
         if change.before is None and is_model(change.ref):
             found = [leaf for leaf in found if not self._is_usual_annotation(leaf, change.ref)]
         if change.ref.group_kind == INFERENCE_GRAPH and not self.may_be_openshift_ai:

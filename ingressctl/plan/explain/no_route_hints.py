@@ -13,7 +13,7 @@ from typing import NamedTuple
 from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.kserve import inferenceservices
 from ingressctl.api.kserve.inferencegraphs import KIND as GRAPH
-from ingressctl.api.kserve.inferenceservices import KIND, STOP_ANNOTATION
+from ingressctl.api.kserve.inferenceservices import KIND
 from ingressctl.api.kserve.recorded_mode import read_mode
 from ingressctl.api.refs import Kind, Raw, Ref, owner_of, ref_of
 from ingressctl.core import finding_facts, findings
@@ -179,7 +179,7 @@ def _explain_unrouted_services(
         reason = _describe_unready_component(obj)
         service = inferenceservices.parse_lenient(obj)
         if service and service.stopped:
-            yield f"{ref} is stopped by the annotation {STOP_ANNOTATION} and has no route"
+            yield f"{ref} is stopped by {inferenceservices.describe_stop(obj)} and has no route"
         elif reason:
             yield f"{ref} has no route yet: {reason}; retry with --assume ready"
 

@@ -37,7 +37,7 @@ def list_names(reader: Reader, base: Snapshot) -> list[str]:
         text = reader.config(reader.settings.config_namespace, configmaps.NAME, "ingress")
         config = configmaps.parse_ingress(text, gateway_optional=True) if text else None
         written = config.model_dump(exclude_defaults=True).keys() if config else set()
-        names += (f"ingress.{key}" for key in sorted(written - known_settings.INGRESS_KEYS))
+        names += (f"ingress.{key}" for key in known_settings.list_ingress_extensions(written))
     return list(dict.fromkeys(names))
 
 

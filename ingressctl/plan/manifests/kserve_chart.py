@@ -1,18 +1,17 @@
 """Derive KServe's release and its inferenceservice-config from the values of its Helm chart.
 
-The chart itself is in a registry, and offline commands download nothing. This module therefore
-repeats the few lines of its templates that decide routes.
+The chart itself is in a registry, and offline commands download nothing. The generated data of each
+release therefore has the values that decide routes, with their defaults.
 """
 
 import json
 import re
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from typing import Any
 
 from ingressctl.api.formats.mappings import get_mapping, get_text
-from ingressctl.api.kserve import releases
-from ingressctl.api.kserve.config import configmaps
-from ingressctl.api.kserve.releases import Feature
+from ingressctl.api.kserve import releases, upstream
+from ingressctl.api.kserve.upstream import ChartValue
 from ingressctl.api.refs import Raw
 from ingressctl.plan.manifests import partial_config
 from ingressctl.plan.manifests.helm_releases import Release
@@ -21,24 +20,6 @@ UNKNOWN_VALUES = "some of KServe's settings are unknown, because chart values ca
 
 _OLD_NAME, _NAME = "kserve", "kserve-resources"
 """The chart's name up to 0.16, and since 0.17."""
-_INGRESS_KEYS = {
-    ("domain",): "ingressDomain",
-    ("additionalIngressDomains",): "additionalIngressDomains",
-    ("domainTemplate",): "domainTemplate",
-    ("pathTemplate",): "pathTemplate",
-    ("urlScheme",): "urlScheme",
-    ("disableIstioVirtualHost",): "disableIstioVirtualHost",
-    ("disableIngressCreation",): "disableIngressCreation",
-    ("disableHTTPRouteTimeout",): "disableHTTPRouteTimeout",
-    ("localGateway", "gateway"): "localGateway",
-    ("localGateway", "gatewayService"): "localGatewayService",
-    ("localGateway", "knativeGatewayService"): "knativeLocalGatewayService",
-    ("ingressGateway", "enableGatewayApi"): "enableGatewayApi",
-    ("ingressGateway", "kserveGateway"): "kserveIngressGateway",
-    ("ingressGateway", "gateway"): "ingressGateway",
-    ("ingressGateway", "className"): "ingressClassName",
-}
-"""The keys of `ingress`, by their path below the value ``kserve.controller.gateway``."""
 
 
 def is_kserve(release: Release) -> bool:
@@ -90,11 +71,12 @@ def build_config_map(release: Release) -> Raw | None:
     if release.unknown and "controller" not in values:
         return None  # the settings are probably in the values that could not be read
     version = read_version(release)
-    mode = get_text(values, "controller", "deploymentMode") or "Serverless"
-    data = {
-        "ingress": _build_ingress(get_mapping(values, "controller", "gateway"), version),
-        "deploy": {"defaultDeploymentMode": mode},
-    }
+    data: dict[str, dict[str, Any]] = {}
+    for setting, source in _list_chart_values(version).items():
+        key, _, field = setting.partition(".")
+        value = _read_value(values, source)
+        if value not in (None, "", []) or source.default:
+            data.setdefault(key, {})[field] = value
     texts = {key: json.dumps(value, indent=2) for key, value in data.items()}
     return partial_config.build(partial_config.NAME, release.namespace, texts, version)
 
@@ -104,24 +86,34 @@ def _creates_config(values: Raw) -> bool:
     return (enabled or get_text(values, "createSharedResources")) != "false"
 
 
-def _build_ingress(gateway: Raw, version: str) -> Raw:
-    ingress = dict(configmaps.KSERVE_DEFAULTS["ingress"])
-    for (*parents, last), key in _INGRESS_KEYS.items():
-        value = get_mapping(gateway, *parents).get(last)
-        if value is None:
-            continue
-        # The template prints a boolean without quotes, so the string "true" works too.
-        is_boolean = isinstance(ingress.get(key), bool)
-        ingress[key] = str(value).lower() == "true" if is_boolean else value
-    if version and Feature.OPTIONAL_INGRESS_SERVICE in releases.find(version).lacking:
-        ingress["ingressService"] = "istio-ingressgateway.istio-system.svc.cluster.local"
-    return ingress
+def _list_chart_values(version: str) -> Mapping[str, ChartValue]:
+    """Return the values of a version's chart, by the field of the ConfigMap that each sets.
+
+    The value of a later chart is included if the controller lacks its field, so that the check of
+    the ConfigMap names the release that it needs.
+    """
+    declared = upstream.load_settings(releases.find(version))
+    later = {
+        setting: ChartValue(source.value, None)
+        for setting, source in upstream.load_settings(releases.NEWEST).chart.items()
+        if not declared.has_field(*setting.split("."))
+    }
+    return {**later, **declared.chart}
+
+
+def _read_value(values: Raw, source: ChartValue) -> Any:
+    *parents, last = source.value.split(".")
+    value = get_mapping(values, *parents).get(last)
+    if value is None:
+        return source.default
+    # The template prints a boolean without quotes, so the string "true" works too.
+    return str(value).lower() == "true" if isinstance(source.default, bool) else value
 
 
 def collect_unread_values(release: Release) -> Raw:
     """Return the values of any release that `build_config_map` ignores, by their dotted paths."""
-    read = (*(".".join(("gateway", *path)) for path in _INGRESS_KEYS), "deploymentMode")
-    suffixes = tuple(f".kserve.controller.{path}" for path in read) if is_kserve(release) else ()
+    read = _list_chart_values(read_version(release)).values() if is_kserve(release) else ()
+    suffixes = tuple(f".kserve.{source.value}" for source in read)
     flat = dict(_flatten(release.values, ""))
     return {path: flat[path] for path in sorted(flat) if not path.endswith(suffixes)}
 

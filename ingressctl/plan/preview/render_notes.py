@@ -69,7 +69,7 @@ def _find_reason(step: ReconcileResult, reader: Reader) -> str:
     if "routes" not in reader.settings.write:
         return "--write omits routes"
     if service and service.stopped:
-        return f"the annotation {inferenceservices.STOP_ANNOTATION} stops it"
+        return f"{inferenceservices.describe_stop(service.raw)} stops it"
     if mode == "Knative" and any(map(losses.has_lost_rule, step.findings)):
         return (
             f"provider {step.outcome.provider} cannot route in Knative mode; "

@@ -10,8 +10,7 @@ from datetime import datetime
 from ingressctl.api import deployer_metadata
 from ingressctl.api.annotations import keys
 from ingressctl.api.formats.mappings import get_mapping
-from ingressctl.api.kserve import inferenceservices
-from ingressctl.api.kserve.config import known_settings
+from ingressctl.api.kserve import inferenceservices, upstream
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, annotations_of, kind_of, labels_of, owner_of, ref_of
 from ingressctl.core.results.outcome import Outcome
@@ -97,7 +96,10 @@ def copy_metadata(workload: Raw, owner: Raw, reader: Reader) -> Raw:
 
 
 def _is_unread(key: str) -> bool:
-    return key.startswith(keys.PREFIX) or known_settings.is_unknown_annotation(key)
+    """Return whether an annotation is for ingressctl, so that KServe merely copies it."""
+    if key.startswith("serving.kserve.io/"):
+        return not upstream.is_declared_key(key)
+    return key.startswith(keys.PREFIX)
 
 
 def _is_withheld(key: str) -> bool:

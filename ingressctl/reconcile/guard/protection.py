@@ -10,7 +10,7 @@ from functools import cache, partial
 
 from ingressctl.api.knative import ingresses
 from ingressctl.api.kserve import route_labels
-from ingressctl.api.kserve.inferenceservices import STOP_ANNOTATION
+from ingressctl.api.kserve.inferenceservices import describe_stop
 from ingressctl.api.records import replace
 from ingressctl.api.refs import (
     Raw,
@@ -417,8 +417,7 @@ def _drop_unprotected(evidence: HostEvidence, step: ReconcileResult) -> HostEvid
 
 
 def _is_shutting_down(obj: Raw) -> bool:
-    stopped = annotations_of(obj).get(STOP_ANNOTATION, "").lower() == "true"
-    return stopped or is_terminating(obj)
+    return bool(describe_stop(obj)) or is_terminating(obj)
 
 
 def _freeze(

@@ -280,7 +280,7 @@ INFERENCE_SERVICE = Source(
     checks=Checks(
         unsupported=replacement.KSERVE_ONLY,
         of_simulation=(runner.check, replacement.check),
-        of_manifest=runner.check_fields,
+        of_manifest=deployment_modes.check_spelling,
     ),
     commands=Commands(
         short_names=("isvc",),
@@ -336,7 +336,7 @@ INFERENCE_GRAPH = Source(
         check_visibility=visibility.check_graph,
         check_references=access.check_references,
     ),
-    checks=Checks(of_simulation=(runner.check,), of_manifest=runner.check_fields),
+    checks=Checks(of_simulation=(runner.check,), of_manifest=deployment_modes.check_spelling),
     commands=Commands(
         short_names=("ig",), columns=(Column("URL", build_status_cell("url")), "READY")
     ),

@@ -2,7 +2,7 @@
 
 import pytest
 
-from ingressctl.api.schemas import unknown_fields
+from ingressctl.api.schemas import kserve_fields, unknown_fields
 
 
 @pytest.mark.parametrize(
@@ -16,6 +16,6 @@ def test_the_other_number_of_a_field_is_suggested(written, meant):
 
 @pytest.mark.parametrize(("written", "is_newer"), [("canaries", False), ("warmPools", True)])
 def test_the_plural_of_a_field_at_another_level_is_not_newer(written, is_newer):
-    tree = unknown_fields.FIELD_TREES["InferenceService"]
+    tree = kserve_fields.get_tree("InferenceService")
     (field,) = unknown_fields.find({"spec": {"predictor": {written: []}}}, tree)
     assert unknown_fields.may_be_newer(field, tree) == is_newer

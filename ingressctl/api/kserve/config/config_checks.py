@@ -19,6 +19,7 @@ from pydantic import BaseModel, ValidationError
 from ingressctl.api import dns
 from ingressctl.api.formats.go import gotemplate
 from ingressctl.api.formats.messages import spelling
+from ingressctl.api.kserve import releases, upstream
 from ingressctl.api.kserve.config import configmaps, pod_config
 from ingressctl.api.kserve.config.configmaps import EXAMPLE_KEY, ConfigError
 from ingressctl.api.kserve.config.template_fields import DOMAIN_MAPS, DOMAIN_STRINGS, PATH_STRINGS
@@ -34,15 +35,7 @@ MODELS: Mapping[str, type[BaseModel]] = {
 }
 """The keys of inferenceservice-config that routing and admission read."""
 
-KNOWN_KEYS = frozenset(
-    [
-        *MODELS,
-        *(
-            "agent autoscaler batcher credentials explainers localModel logger "
-            "metricsAggregator opentelemetryCollector storageInitializer"
-        ).split(),
-    ]
-)
+KNOWN_KEYS = frozenset(upstream.load_settings(releases.NEWEST).config)
 """All keys of inferenceservice-config, including those that ingressctl does not read."""
 
 CHECKSUM_ANNOTATION = "knative.dev/example-checksum"
@@ -176,7 +169,7 @@ _ACTION = re.compile(r"\{\{.*?\}\}", re.DOTALL)
 
 def _find_misspelled_keys(data: Mapping[str, str]) -> Iterator[ConfigNotice]:
     """Yield unknown top-level keys that resemble a known one. These are case-sensitive."""
-    for key in sorted(set(data) - KNOWN_KEYS - {EXAMPLE_KEY}):
+    for key in sorted(data.keys() - KNOWN_KEYS - {EXAMPLE_KEY}):
         nearest = spelling.suggest(key, KNOWN_KEYS)
         if nearest and nearest not in data:
             yield ConfigNotice("unknown", key, nearest)
@@ -204,7 +197,9 @@ def _check_field_names(
     for name, value in values.items():
         canonical = known.get(name.lower())
         if canonical is None:
-            yield ConfigNotice("unknown", f"{path}.{name}", spelling.suggest(name, known.values()))
+            if not upstream.load_settings(releases.NEWEST).has_field(path, name):
+                nearest = spelling.suggest(name, known.values())
+                yield ConfigNotice("unknown", f"{path}.{name}", nearest)
             continue
         if last[name.lower()] != name:
             yield ConfigNotice("overridden", f"{path}.{name}", last[name.lower()])

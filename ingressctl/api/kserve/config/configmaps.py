@@ -27,6 +27,7 @@ from ingressctl.api.formats import quantities
 from ingressctl.api.formats.go import gotemplate
 from ingressctl.api.formats.messages import pydantic_errors
 from ingressctl.api.formats.network import key_servers, url_paths
+from ingressctl.api.kserve import releases, upstream
 from ingressctl.api.kserve.config.cors import CorsConfig
 from ingressctl.api.kserve.config.tenants import TenantPolicy
 from ingressctl.api.kserve.inferenceservices import SOURCE_URI_ANNOTATION
@@ -55,31 +56,12 @@ MODES: tuple[Mode, ...] = ("Knative", "Standard", "ModelMesh")
 Strings = tuple[StrictStr, ...]
 DEFAULT_TEMPLATE = "{{ .Name }}-{{ .Namespace }}.{{ .IngressDomain }}"
 
+_STOCK = upstream.load_settings(releases.STABLE).defaults
 KSERVE_DEFAULTS: Mapping[str, Mapping[str, Any]] = {
-    "ingress": {
-        "enableGatewayApi": False,
-        "kserveIngressGateway": "kserve/kserve-ingress-gateway",
-        "ingressGateway": "knative-serving/knative-ingress-gateway",
-        "localGateway": "knative-serving/knative-local-gateway",
-        "localGatewayService": "knative-local-gateway.istio-system.svc.cluster.local",
-        "ingressDomain": "example.com",
-        "ingressClassName": "istio",
-        "domainTemplate": DEFAULT_TEMPLATE,
-        "urlScheme": "http",
-        "disableIstioVirtualHost": False,
-        "disableIngressCreation": False,
-        "disableHTTPRouteTimeout": False,
-    },
+    "ingress": _STOCK["ingress"],
     "inferenceService": {},  # without this key, KServe would copy all annotations to its routes
-    "deploy": {"defaultDeploymentMode": "Serverless"},
-    "router": {
-        "image": "kserve/router:latest",
-        "memoryRequest": "100Mi",
-        "memoryLimit": "1Gi",
-        "cpuRequest": "100m",
-        "cpuLimit": "1",
-        "imagePullPolicy": "IfNotPresent",
-    },
+    "deploy": _STOCK["deploy"],
+    "router": _STOCK["router"],
 }
 """The configuration that KServe installs by default."""
 
@@ -152,6 +134,7 @@ class IngressConfig(ConfigModel):
     modelBasedRoutingHeaderName: StrictStr = ""
     modelBasedRoutingMode: StrictStr = ""
     loraModelRoutingStrategy: StrictStr = ""
+    routeRuleNaming: StrictStr = ""
 
     ingressGateways: Strings = ()
     pathTemplateHosts: Strings = ()

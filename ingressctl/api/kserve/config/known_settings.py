@@ -1,78 +1,27 @@
-"""The annotations and configuration keys that KServe's own controller reads.
-
-They are listed, so that KServe is never credited with a setting that ingressctl adds.
-"""
+"""Reduce inferenceservice-config to what one release of KServe reads, and find what it rejects."""
 
 import json
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from functools import lru_cache
 
+from ingressctl.api.kserve import releases, upstream
 from ingressctl.api.kserve.config import configmaps
-from ingressctl.api.kserve.releases import Feature, Features
-
-_PREFIX = "serving.kserve.io/"
-_ANNOTATIONS = frozenset(
-    _PREFIX + name
-    for name in (
-        "autoscalerClass deploymentMode disable-auto-update enable-metric-aggregation "
-        "enable-prometheus-scraping enable-tag-routing gke-accelerator gpu-resource-types metrics "
-        "server-type stop storage-initializer-uid storageSecretName targetUtilizationPercentage"
-    ).split()
-)
-
-INGRESS_KEYS = frozenset(
-    (
-        "additionalIngressDomains disableHTTPRouteTimeout disableIngressCreation "
-        "disableIstioVirtualHost domainTemplate enableGatewayApi enableLLMInferenceServiceTLS "
-        "ingressClassName ingressDomain ingressGateway knativeLocalGatewayService "
-        "kserveIngressGateway localGateway localGatewayService loraModelRoutingStrategy "
-        "modelBasedRoutingHeaderName modelBasedRoutingMode pathTemplate urlScheme"
-    ).split()
-)
-
-LATER_FIELDS: Mapping[tuple[str, ...], Feature] = {
-    ("spec", "canary"): Feature.CANARY_FIELDS,
-    ("spec", "predictor", "name"): Feature.CANARY_FIELDS,
-    ("spec", "routerTimeouts"): Feature.ROUTER_TIMEOUTS,
-    ("spec", "predictor", "workerSpec"): Feature.MULTI_NODE,
-    ("spec", "predictor", "storageContainerName"): Feature.STORAGE_CONTAINER_NAME,
-    ("spec", "*", "autoScaling"): Feature.AUTO_SCALING,
-    ("spec", "*", "storageUris"): Feature.STORAGE_URIS,
-    ("spec", "nodeName"): Feature.ROUTER_POD_FIELDS,
-    ("spec", "nodeSelector"): Feature.ROUTER_POD_FIELDS,
-    ("spec", "serviceAccountName"): Feature.ROUTER_POD_FIELDS,
-    ("spec", "tolerations"): Feature.ROUTER_POD_FIELDS,
-    ("spec", "nodes", "*", "steps", "*", "mapPredictionsToInstances"): Feature.PREDICTION_MAPPING,
-    ("spec", "router", "gateway", "refs", "*", "sectionName"): Feature.LISTENER_NAMES,
-    ("spec", "router", "route", "group"): Feature.TRAFFIC_GROUPS,
-    ("spec", "router", "route", "weight"): Feature.TRAFFIC_GROUPS,
-}
-"""The fields of KServe's kinds that earlier releases lack. "*" stands for any key or index."""
-LATER_KEYS: Mapping[tuple[str, str], Feature] = {
-    ("ingress", "disableHTTPRouteTimeout"): Feature.OPTIONAL_ROUTE_TIMEOUT,
-    ("ingress", "enableGatewayApi"): Feature.GATEWAY_API,
-    ("ingress", "knativeLocalGatewayService"): Feature.KNATIVE_GATEWAY_SERVICE,
-    ("inferenceService", "serviceAnnotationDisallowedList"): Feature.METADATA_LISTS,
-    ("inferenceService", "serviceLabelDisallowedList"): Feature.METADATA_LISTS,
-    ("security", "autoMountServiceAccountToken"): Feature.TOKEN_AUTOMOUNT,
-    ("service", "serviceClusterIPNone"): Feature.HEADLESS_SERVICES,
-}
-"""The fields that older releases ignore, by the ConfigMap's key and their name."""
+from ingressctl.api.kserve.releases import Feature, Features, Release
 
 
-def is_unknown_annotation(key: str) -> bool:
-    """Return whether an annotation has KServe's prefix, although KServe merely copies it."""
-    return key.startswith(_PREFIX) and key not in _ANNOTATIONS
+def list_ingress_extensions(fields: Iterable[str]) -> list[str]:
+    """Return those fields of the `ingress` key that ingressctl adds to KServe's."""
+    return sorted(set(fields) - upstream.load_settings(releases.NEWEST).config["ingress"])
 
 
 @lru_cache(maxsize=64)
-def select_ingress_keys(text: str, lacking: Features) -> str:
+def select_ingress_keys(text: str, release: Release) -> str:
     """Return the `ingress` key with only the fields that a release reads. Raises ConfigError."""
-    read = {
-        name.lower() for name in INGRESS_KEYS if LATER_KEYS.get(("ingress", name)) not in lacking
-    }
+    declared = upstream.load_settings(release)
     values = configmaps.decode(text, key="ingress")
-    return json.dumps({name: value for name, value in values.items() if name.lower() in read})
+    return json.dumps(
+        {name: values[name] for name in values if declared.has_field("ingress", name)}
+    )
 
 
 def find_errors(data: Mapping[str, str | None], lacking: Features) -> dict[str, str]:

@@ -13,7 +13,6 @@ from ingressctl.api.kserve.models.pods import (
     Int32,
     Int64,
     Object,
-    OpenModel,
     StrictModel,
     StringMap,
 )
@@ -90,7 +89,7 @@ class RouterTimeouts(StrictModel):
     serviceClient: Int64 | None = None
 
 
-class Resources(OpenModel):
+class Resources(StrictModel):
     """Requests and limits of the router."""
 
     requests: dict[str, Quantity] | None = None
@@ -118,7 +117,7 @@ class Spec(StrictModel):
     maxRequestBytes: Int64 | None = None
 
 
-class Metadata(OpenModel):
+class Metadata(StrictModel):
     """The metadata fields that validation uses."""
 
     name: str = ""
@@ -128,7 +127,7 @@ class Metadata(OpenModel):
     deletionTimestamp: Any = Field(default=None)
 
 
-class Status(OpenModel):
+class Status(StrictModel):
     """The observed state of the InferenceGraph."""
 
     deploymentMode: str | None = None

@@ -13,7 +13,6 @@ from ingressctl.api.kserve.models.pods import (
     Int32,
     Int64,
     Object,
-    OpenModel,
     Pod,
     StrictModel,
     StringMap,
@@ -47,7 +46,7 @@ class Model(Framework):
     runtime: str | None = None
 
 
-class Logger(OpenModel):
+class Logger(StrictModel):
     """Request and response logging settings."""
 
     mode: str | None = None
@@ -114,7 +113,7 @@ class Canary(StrictModel):
     predictor: Predictor
 
 
-class Tracing(OpenModel):
+class Tracing(StrictModel):
     """OpenTelemetry settings for the model servers."""
 
     exporter: str | None = None
@@ -131,9 +130,10 @@ class Spec(StrictModel):
     explainer: Explainer | None = None
     canary: list[Canary] | None = None
     tracing: Tracing | None = None
+    suspend: bool | None = None
 
 
-class Metadata(OpenModel):
+class Metadata(StrictModel):
     """The metadata fields that validation uses."""
 
     name: str = ""
@@ -145,7 +145,7 @@ class Metadata(OpenModel):
     deletionTimestamp: Any = None
 
 
-class Status(OpenModel):
+class Status(StrictModel):
     """The observed state of the InferenceService."""
 
     deploymentMode: str | None = None

@@ -32,27 +32,28 @@ Int64 = Annotated[int, BeforeValidator(integers.normalize), _make_range_validato
 
 
 class StrictModel(BaseModel):
-    """The base of all models: immutable, strictly typed and ignoring unknown fields."""
+    """The base of all models: immutable, strictly typed and ignoring unknown fields.
 
-    model_config = ConfigDict(strict=True, extra="ignore", frozen=True, defer_build=True)
-
-
-class OpenModel(StrictModel):
-    """The base of models whose CRD schema preserves undeclared fields."""
+    The CRDs preserve those fields, because they replace KServe's, which may be newer or a fork's.
+    """
 
     model_config = ConfigDict(
-        strict=True, extra="ignore", frozen=True, json_schema_extra=PRESERVE_UNKNOWN_FIELDS
+        strict=True,
+        extra="ignore",
+        frozen=True,
+        defer_build=True,
+        json_schema_extra=PRESERVE_UNKNOWN_FIELDS,
     )
 
 
-class EnvVar(OpenModel):
+class EnvVar(StrictModel):
     """An environment variable."""
 
     name: str = ""
     value: str | None = None
 
 
-class ContainerPort(OpenModel):
+class ContainerPort(StrictModel):
     """A container port. Its name determines whether it is treated as gRPC."""
 
     name: str | None = None
@@ -75,14 +76,14 @@ def _check_quantities(amounts: dict[str, Any]) -> dict[str, Any]:
 _Quantities = Annotated[Object, AfterValidator(_check_quantities)]
 
 
-class Resources(OpenModel):
+class Resources(StrictModel):
     """Requests and limits. Quantities may be written as numbers."""
 
     requests: _Quantities | None = None
     limits: _Quantities | None = None
 
 
-class Container(OpenModel):
+class Container(StrictModel):
     """A container. The name and resources are optional."""
 
     name: str | None = None
@@ -94,7 +95,7 @@ class Container(OpenModel):
     resources: Resources | None = None
 
 
-class Pod(OpenModel):
+class Pod(StrictModel):
     """The pod fields of a component or runtime."""
 
     containers: list[Container] | None = None

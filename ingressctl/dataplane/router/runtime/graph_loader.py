@@ -66,7 +66,7 @@ def _parse_and_validate(text: bytes, compat: Compat, name: str) -> LoadedGraph:
     obj = _decode_object(text, name)
     spec = _parse_spec(obj.get("spec"), compat)
     from ingressctl.api.admission import graphs  # noqa: PLC0415
-    from ingressctl.api.schemas import unknown_fields  # noqa: PLC0415 - slow to import
+    from ingressctl.api.schemas import kserve_fields  # noqa: PLC0415 - slow to import
 
     refusals = graphs.validate_for_router(spec, differs=compat.is_enabled)
     if refusals:
@@ -75,7 +75,7 @@ def _parse_and_validate(text: bytes, compat: Compat, name: str) -> LoadedGraph:
         )
         raise InvalidGraphError(tuple(problems))
     return LoadedGraph(
-        spec, tuple(_describe_unknown_field(*field) for field in unknown_fields.find(obj))
+        spec, tuple(_describe_unknown_field(*field) for field in kserve_fields.find_unknown(obj))
     )
 
 

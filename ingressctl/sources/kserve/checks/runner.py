@@ -2,10 +2,7 @@
 
 from collections.abc import Iterator
 
-from ingressctl.api.refs import Raw, ref_of
-from ingressctl.api.schemas import unknown_fields
 from ingressctl.core.results.outcome import Finding
-from ingressctl.core.source import field_findings
 from ingressctl.core.source.checks import CheckContext
 from ingressctl.sources.kserve.checks import edits, graphs, ineffective_settings, language_models
 from ingressctl.sources.kserve.checks.context import extend_context
@@ -40,7 +37,6 @@ from ingressctl.sources.kserve.checks.workloads import (
     scaling,
     timeouts,
 )
-from ingressctl.sources.kserve.common import deployment_modes
 
 _CHECKS = (
     configuration.check,
@@ -79,9 +75,3 @@ def check(context: CheckContext) -> Iterator[Finding]:
     """Run every KServe check."""
     extended = extend_context(context)
     return (finding for run in _CHECKS for finding in run(extended))
-
-
-def check_fields(obj: Raw) -> Iterator[Finding]:
-    """Report unknown fields and an unknown mode. Either may be why the object is rejected."""
-    yield from field_findings.report(obj, unknown_fields.FIELD_TREES[ref_of(obj).kind])
-    yield from deployment_modes.check_spelling(obj)

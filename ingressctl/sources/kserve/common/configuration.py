@@ -96,7 +96,7 @@ def load_ingress(reader: Reader) -> configmaps.IngressConfig:
         "ingress",
         settings.config_namespace,
         settings.setup,
-        settings.controller.lacking,
+        settings.kserve_release,
         settings.cluster_domain,
         reader.is_enabled(Switch.OPTIONAL_INGRESS_GATEWAY),
     )
@@ -118,8 +118,8 @@ def _parse_ingress(reader: Reader) -> configmaps.IngressConfig:
     text = _read_key(reader, "ingress")
     optional = reader.is_enabled(Switch.OPTIONAL_INGRESS_GATEWAY)
     controller = reader.settings.controller
-    if text is not None and not controller.routes.reads_extensions:
-        text = known_settings.select_ingress_keys(text, controller.lacking)
+    if text is not None and controller.release and not controller.routes.reads_extensions:
+        text = known_settings.select_ingress_keys(text, controller.release)
     if controller.overrides_disabled_routing:
         config = configmaps.parse_ingress_alongside_kserve(text, gateway_optional=optional)
     else:

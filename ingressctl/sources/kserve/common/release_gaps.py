@@ -5,19 +5,23 @@ from copy import copy
 from typing import Any
 
 from ingressctl.api.formats.mappings import get_mapping, list_items
-from ingressctl.api.kserve import inferenceservices, releases
+from ingressctl.api.kserve import inferenceservices, releases, upstream
 from ingressctl.api.kserve.config import configmaps
-from ingressctl.api.kserve.config.known_settings import LATER_FIELDS
-from ingressctl.api.kserve.inferenceservices import MODE_ANNOTATION, STOP_ANNOTATION, WORKERS_PATH
-from ingressctl.api.kserve.releases import Feature
+from ingressctl.api.kserve.inferenceservices import (
+    MODE_ANNOTATION,
+    STOP_ANNOTATION,
+    SUSPEND,
+    WORKERS_PATH,
+)
+from ingressctl.api.kserve.releases import Feature, Release
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, annotations_of, format_annotation_path, kind_of, ref_of
+from ingressctl.api.schemas import kserve_fields
+from ingressctl.api.schemas.kserve_fields import Path
 from ingressctl.core.results.outcome import Finding, Outcome
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.cluster_local import is_marked_private
 from ingressctl.finding_codes import codes
-
-_Path = tuple[str | int, ...]
 
 STOP_PATH = format_annotation_path(STOP_ANNOTATION)
 CANARY_PATH = "spec.canary"
@@ -44,47 +48,71 @@ def report(
 
 def name_releases(feature: Feature, reader: Reader) -> dict[str, str]:
     """Return the placeholders for the cluster's release, and for the one that adds a feature."""
+    return _name_releases(feature.since, reader)
+
+
+def _name_releases(since: str, reader: Reader) -> dict[str, str]:
     release = reader.settings.kserve_release or releases.STABLE.name
-    return {"release": f"KServe {release}", "since": f"KServe {feature.since}"}
+    return {"release": f"KServe {release}", "since": f"KServe {since}"}
+
+
+def report_setting(name: str, since: Release, ref: Ref, path: str, reader: Reader) -> Finding:
+    """Return the finding for an annotation or a configuration key that the release lacks."""
+    return Finding.of(
+        codes.RELEASE_LACKS_FEATURE,
+        ref,
+        path=path,
+        feature=name,
+        fallback="it is ignored",
+        remedy="upgrade KServe",
+        **_name_releases(since.name, reader),
+    )
 
 
 def drop_unknown_fields(obj: Raw, reader: Reader) -> Raw:
     """Return an object without the fields that the release lacks, or else the object itself."""
-    for path, _ in _list_unknown_fields(obj, reader):
+    for path, _ in _list_later_fields(obj, reader):
         obj = _drop_field(obj, path)
-    return obj
+    return _drop_field(obj, ("spec", SUSPEND)) if _is_suspended_on_kserve(obj, reader) else obj
+
+
+def _is_suspended_on_kserve(obj: Raw, reader: Reader) -> bool:
+    has_kserve = reader.settings.controller.release is not None
+    is_service = kind_of(obj) == inferenceservices.KIND
+    return has_kserve and is_service and bool(get_mapping(obj, "spec").get(SUSPEND))
 
 
 def report_unknown_fields(obj: Raw, reader: Reader) -> Iterator[Finding]:
-    """Report each field of an object that the release lacks."""
-    for path, feature in _list_unknown_fields(obj, reader):
+    """Report each field and each annotation of an object that only a later release has."""
+    ref = ref_of(obj)
+    for path, since in _list_later_fields(obj, reader):
         field = "".join(f"[{key}]" if isinstance(key, int) else f".{key}" for key in path)[1:]
-        names = name_releases(feature, reader)
-        yield Finding.of(codes.RELEASE_LACKS_FIELD, ref_of(obj), path=field, field=field, **names)
+        names = _name_releases(since.name, reader)
+        yield Finding.of(codes.RELEASE_LACKS_FIELD, ref, path=field, field=field, **names)
+    if _is_suspended_on_kserve(obj, reader):
+        yield Finding.of(
+            codes.FIELD_MAY_BE_NEWER, ref, path=f"spec.{SUSPEND}", kind=ref.kind, name=SUSPEND
+        )
+    if release := reader.settings.controller.release:
+        yield from _report_later_annotations(obj, release, reader)
 
 
-def _list_unknown_fields(obj: Raw, reader: Reader) -> list[tuple[_Path, Feature]]:
-    controller = reader.settings.controller
-    return [
-        (path, feature)
-        for pattern, feature in LATER_FIELDS.items()
-        if not controller.has(feature)
-        for path in _iter_paths(obj, pattern)
-    ]
+def _report_later_annotations(obj: Raw, release: Release, reader: Reader) -> Iterator[Finding]:
+    for key, value in annotations_of(obj).items():
+        # Whether a stop has an effect also depends on the mode, so `_find` reports it.
+        if key == STOP_ANNOTATION or value == "false":
+            continue
+        if since := upstream.find_first_with_key(key, release):
+            path = format_annotation_path(key)
+            yield report_setting(f"the annotation {key}", since, ref_of(obj), path, reader)
 
 
-def _iter_paths(value: Any, pattern: tuple[str, ...]) -> Iterator[_Path]:
-    """Yield the paths that match a pattern and have a value."""
-    if not pattern:
-        yield from [()] if value else []
-        return
-    children = dict(enumerate(value)) if isinstance(value, list) else get_mapping(value)
-    for key, child in children.items():
-        if pattern[0] in ("*", key):
-            yield from ((key, *rest) for rest in _iter_paths(child, pattern[1:]))
+def _list_later_fields(obj: Raw, reader: Reader) -> list[tuple[Path, Release]]:
+    release = reader.settings.controller.release
+    return list(kserve_fields.list_later_fields(obj, release)) if release else []
 
 
-def _drop_field(value: Any, path: _Path) -> Any:
+def _drop_field(value: Any, path: Path) -> Any:
     edited = copy(value)
     if path[1:]:
         edited[path[0]] = _drop_field(value[path[0]], path[1:])
@@ -101,7 +129,7 @@ def select_stop_feature(obj: Raw, mode: str) -> Feature:
 
 def add_findings(outcome: Outcome, obj: Raw, mode: str, reader: Reader) -> Outcome:
     """Add the findings for the fields, the mode and the stop annotation of a service or graph."""
-    if not reader.settings.controller.lacking:
+    if reader.settings.controller.release is None:
         return outcome
     return replace(outcome, findings=(*outcome.findings, *_find(obj, mode, reader)))
 

@@ -99,7 +99,7 @@ def _get_runtime_protocols(name: str, service: Raw, reader: Reader) -> tuple[str
     if ref is not None:
         runtime = reader.get(ref)
     elif _has_assumed_runtime(service, name, reader):
-        defaults = default_runtimes.list_runtimes()
+        defaults = default_runtimes.list_runtimes(reader.settings.controller.release)
         runtime = next((item for item in defaults if ref_of(item).name == name), None)
     else:
         text = f"No ServingRuntimes or ClusterServingRuntimes with the name: {name}"

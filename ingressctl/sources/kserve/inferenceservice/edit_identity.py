@@ -6,7 +6,7 @@ import msgspec
 
 from ingressctl.api.annotations.keys import ALLOW_EDIT
 from ingressctl.api.formats.mappings import get_mapping, list_items, omit_keys
-from ingressctl.api.kserve.inferenceservices import COMPONENTS, STOP_ANNOTATION
+from ingressctl.api.kserve.inferenceservices import COMPONENTS, STOP_ANNOTATION, SUSPEND
 from ingressctl.api.kserve.rollouts import PLAN_ANNOTATION
 from ingressctl.api.refs import Raw, annotations_of, ref_of
 from ingressctl.sources.kserve.inferenceservice.podspec import model_fields, predictor_pod
@@ -40,7 +40,8 @@ def describe_service(obj: Raw) -> object:
         (canary.get("trafficPercent") or 0, _describe_component(get_mapping(canary, "predictor")))
         for canary in list_items(obj.get("spec"), "canary")
     ]
-    return PLAN_ANNOTATION in annotations, annotations.get(STOP_ANNOTATION), components, canaries
+    stop = get_mapping(obj, "spec").get(SUSPEND) or annotations.get(STOP_ANNOTATION)
+    return PLAN_ANNOTATION in annotations, stop, components, canaries
 
 
 def _describe_component(written: Raw) -> object:

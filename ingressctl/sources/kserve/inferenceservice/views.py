@@ -20,7 +20,7 @@ DISABLE_AUTO_UPDATE = "serving.kserve.io/disable-auto-update"
 def read(obj: Raw, reader: Reader) -> InferenceService:
     """Return the service as the cluster's controller understands it. Raises FieldTypeError."""
     service, controller = get_view(obj, reader.snapshot), reader.settings.controller
-    if not controller.lacking:
+    if controller.release is None:
         return service
     mode = ""
     with suppress(ConfigError):  # the reconciler reports it

@@ -56,17 +56,12 @@ def test_schemas_are_structural(definition: crds.CrdDefinition) -> None:
 
 
 @definitions
-def test_fields_of_pods_are_kept(definition: crds.CrdDefinition) -> None:
+def test_no_stored_field_is_dropped(definition: crds.CrdDefinition) -> None:
+    """The CRDs replace those of any release or fork of KServe."""
     for path, schema in schemas(root(definition), ""):
-        if "containers" in schema.get("properties", {}):
-            assert schema["x-kubernetes-preserve-unknown-fields"] is True, path
-
-
-def test_misspelt_fields_outside_of_pods_are_not_kept() -> None:
-    """`kubectl --validate=strict` can then report them."""
-    spec = root(crds.DEFINITIONS[0])["properties"]["spec"]
-    for schema in (spec, spec["properties"]["canary"]["items"]):
-        assert "x-kubernetes-preserve-unknown-fields" not in schema
+        if schema.get("type") == "object" and path != ".metadata":
+            is_map = "additionalProperties" in schema
+            assert is_map or schema["x-kubernetes-preserve-unknown-fields"] is True, path
 
 
 def test_columns_are_those_that_users_know() -> None:

@@ -4,11 +4,11 @@ import re
 from collections.abc import Iterator
 
 from ingressctl.api.formats.mappings import get_mapping
-from ingressctl.api.kserve import inferencegraphs
+from ingressctl.api.kserve import inferencegraphs, releases, upstream
 from ingressctl.api.kserve.config import config_checks
 from ingressctl.api.kserve.config.config_checks import ConfigNotice, InvalidKey
 from ingressctl.api.kserve.config.configmaps import IngressConfig
-from ingressctl.api.kserve.releases import Feature
+from ingressctl.api.kserve.releases import Release
 from ingressctl.api.refs import Raw, Ref, annotations_of, ref_of
 from ingressctl.api.switches import Switch
 from ingressctl.core import naming
@@ -17,8 +17,6 @@ from ingressctl.core.snapshot import Reader
 from ingressctl.finding_codes import codes
 from ingressctl.sources.kserve.checks.context import KServeContext
 from ingressctl.sources.kserve.common import configuration
-
-_RETIRED_KEYS = frozenset({"ingress.ingressService"})
 
 
 def check(context: KServeContext) -> Iterator[Finding]:
@@ -83,10 +81,15 @@ def check_kserve_config(obj: Raw, reader: Reader) -> Iterator[Finding]:
     errors = config_checks.find_errors(data, gateway_optional=optional, graphs=graphs)
     for error in errors:
         yield configuration.build_invalid_key_finding(ref, error)
-    has_retired_keys = reader.settings.controller.has(Feature.OPTIONAL_INGRESS_SERVICE)
+    release = reader.settings.controller.release
     for notice in config_checks.find_notices(data, annotations=annotations_of(obj)):
-        if has_retired_keys or notice.path not in _RETIRED_KEYS:
+        if not (notice.kind == "unknown" and release and _is_read_by(release, notice)):
             yield _to_finding(ref, notice)
+
+
+def _is_read_by(release: Release, notice: ConfigNotice) -> bool:
+    key, _, field = notice.path.partition(".")
+    return upstream.load_settings(release).has_field(key, field)
 
 
 def _to_finding(ref: Ref, notice: ConfigNotice) -> Finding:
@@ -94,7 +97,7 @@ def _to_finding(ref: Ref, notice: ConfigNotice) -> Finding:
     key, _, written = path.rpartition(".")
     key = key.removeprefix("data.")
     match notice.kind:
-        case "unknown" if notice.path in _RETIRED_KEYS:
+        case "unknown" if any(_is_read_by(release, notice) for release in releases.RELEASES):
             return Finding.of(codes.RETIRED_CONFIG_KEY, ref, path=path, setting=notice.path)
         case "unknown":
             guess = f": did you mean {notice.known}?" if notice.known else ""

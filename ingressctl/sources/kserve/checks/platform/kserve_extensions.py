@@ -51,9 +51,7 @@ def _check_ingress_keys(context: KServeContext) -> Iterator[Finding]:
         config = configmaps.parse_ingress(text, gateway_optional=True)
     except configmaps.ConfigError:
         return  # reported by the configuration check
-    for key in sorted(
-        config.model_dump(exclude_defaults=True).keys() - known_settings.INGRESS_KEYS
-    ):
+    for key in known_settings.list_ingress_extensions(config.model_dump(exclude_defaults=True)):
         yield _report_ignored(ref, f"data.ingress.{key}", f"ingress.{key}")
 
 

@@ -5,13 +5,14 @@ The reconcilers report an object's own fields; see `common.release_gaps`.
 
 from collections.abc import Iterator
 from contextlib import suppress
+from functools import partial
 
 from ingressctl.api.formats.mappings import get_mapping, get_text
-from ingressctl.api.kserve import inferencegraphs, inferenceservices
-from ingressctl.api.kserve.config import config_checks, configmaps, known_settings
+from ingressctl.api.kserve import inferencegraphs, inferenceservices, releases, upstream
+from ingressctl.api.kserve.config import configmaps
 from ingressctl.api.kserve.inferenceservices import InferenceService
-from ingressctl.api.kserve.releases import Feature
-from ingressctl.api.refs import Ref, format_annotation_path
+from ingressctl.api.kserve.releases import Feature, Release
+from ingressctl.api.refs import Ref
 from ingressctl.core.kinds import SERVICE, VIRTUAL_SERVICE
 from ingressctl.core.results.outcome import Finding
 from ingressctl.sources.kserve import admission
@@ -19,7 +20,6 @@ from ingressctl.sources.kserve.checks.context import KServeContext
 from ingressctl.sources.kserve.checks.platform import recorded_modes
 from ingressctl.sources.kserve.common import configuration, release_gaps
 from ingressctl.sources.kserve.inferenceservice import service_ports
-from ingressctl.sources.kserve.inferenceservice.views import DISABLE_AUTO_UPDATE
 
 _ADDRESS_FEATURES = frozenset({Feature.HTTP_ADDRESS, Feature.HEADLESS_PORT})
 
@@ -30,9 +30,10 @@ _Use = tuple[Feature, Ref, str]
 def check(context: KServeContext) -> Iterator[Finding]:
     """Report each use of a feature that the controller lacks."""
     yield from recorded_modes.check(context)
-    lacking = context.settings.controller.lacking
-    if not lacking:
+    lacking, release = context.settings.controller.lacking, context.settings.controller.release
+    if release is None:
         return
+    yield from _check_config(release, context)
     uses = [*_list_config_uses(context), *_list_graph_uses(context), *_list_runtime_edits(context)]
     for service in context.services:
         if not service.stopped:
@@ -43,16 +44,35 @@ def check(context: KServeContext) -> Iterator[Finding]:
             yield finding.lower_if(feature in _ADDRESS_FEATURES)
 
 
-def _list_config_uses(context: KServeContext) -> Iterator[_Use]:
+def _check_config(release: Release, context: KServeContext) -> Iterator[Finding]:
+    """Report each field that only a later release reads, unless it has that release's default."""
     ref = context.config_ref
-    data = get_mapping(context.snapshot.get(ref), "data")
-    for (key, field), feature in known_settings.LATER_KEYS.items():
+    for key, field, value in _list_config_fields(context):
+        if upstream.load_settings(release).has_field(key, field):
+            continue
+        since = upstream.find_later(release, partial(_has_field, key, field))
+        if since and not upstream.load_settings(since).is_default(key, field, value):
+            name = f"{key}.{field}"
+            yield release_gaps.report_setting(name, since, ref, f"data.{name}", context.reader)
+
+
+def _has_field(key: str, field: str, release: Release) -> bool:
+    return upstream.load_settings(release).has_field(key, field)
+
+
+def _list_config_fields(context: KServeContext) -> Iterator[tuple[str, str, object]]:
+    """Yield the key, name and value of each field that is meant for KServe's controller."""
+    data = get_mapping(context.snapshot.get(context.config_ref), "data")
+    for key in upstream.load_settings(releases.NEWEST).config:
+        if key == "ingress" and context.settings.controller.routes.reads_extensions:
+            continue
         with suppress(configmaps.ConfigError):  # reported by the configuration check
             values = configmaps.decode(str(data.get(key) or "{}"), key=key)
-            value = configmaps.fold_keys(config_checks.MODELS[key], values).get(field)
-            is_on_by_default = feature is Feature.TOKEN_AUTOMOUNT
-            if value is not None and bool(value) != is_on_by_default:
-                yield feature, ref, f"data.{key}.{field}"
+            yield from ((key, field, value) for field, value in values.items() if value is not None)
+
+
+def _list_config_uses(context: KServeContext) -> Iterator[_Use]:
+    ref = context.config_ref
     if "Standard" in map(context.get_mode, context.services):
         if context.ingress.urlScheme == "https":
             yield Feature.HTTP_ADDRESS, ref, "data.ingress.urlScheme"
@@ -62,8 +82,6 @@ def _list_config_uses(context: KServeContext) -> Iterator[_Use]:
 
 def _list_service_uses(service: InferenceService, context: KServeContext) -> Iterator[_Use]:
     ref, mode = service.ref, context.get_mode(service)
-    if service.annotations.get(DISABLE_AUTO_UPDATE) == "true":
-        yield Feature.OPTIONAL_AUTO_UPDATE, ref, format_annotation_path(DISABLE_AUTO_UPDATE)
     if mode == "Knative" and not context.ingress.disableIstioVirtualHost:
         if VIRTUAL_SERVICE in context.settings.absent:
             yield Feature.OPTIONAL_ISTIO, ref, ""

@@ -2,6 +2,7 @@
 
 from collections.abc import Iterator
 
+from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.formats.messages import spelling
 from ingressctl.api.kserve import inferenceservices
 from ingressctl.api.refs import Raw, Ref, annotations_of, uid_of
@@ -27,6 +28,7 @@ _CONTROLLERS = {
 }
 KSERVE_ONLY = tuple(_CONTROLLERS)
 """The resources that ingressctl has no controller for."""
+_IGNORED_LOGGER_FIELDS = ("batchInterval", "batchSize", "marshallerUrl", "storage")
 
 
 def check(context: CheckContext) -> Iterator[Finding]:
@@ -45,6 +47,20 @@ def check(context: CheckContext) -> Iterator[Finding]:
             ).lower_if(is_served)
     for ref, obj in context.list_objects(inferenceservices.KIND):
         yield from _check_service(ref, obj, context)
+        yield from _check_loggers(ref, obj)
+
+
+def _check_loggers(ref: Ref, obj: Raw) -> Iterator[Finding]:
+    for component in inferenceservices.COMPONENTS:
+        logger = get_mapping(obj, "spec", component, "logger")
+        for field in filter(logger.get, _IGNORED_LOGGER_FIELDS):
+            yield Finding.of(
+                codes.WORKLOAD_SETTING_HAS_NO_EFFECT,
+                ref,
+                path=f"spec.{component}.logger.{field}",
+                text=f"ingressctl does not pass logger.{field} to the logging agent",
+                remedy="send the logs to an HTTP url that stores them, or keep KServe",
+            )
 
 
 def _check_service(ref: Ref, obj: Raw, context: CheckContext) -> Iterator[Finding]:

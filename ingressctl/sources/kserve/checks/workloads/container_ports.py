@@ -176,7 +176,7 @@ def _list_protocols(service: InferenceService, context: KServeContext) -> list[s
     runtime = inferenceservices.get_runtime_spec(service.raw, model, context.snapshot.get)
     step = context.steps.get(service.ref)
     assumed = set(map(finding_facts.ASSUMED_RUNTIME.read, step.outcome.findings if step else ()))
-    for stock in default_runtimes.list_runtimes():
+    for stock in default_runtimes.list_runtimes(context.settings.controller.release):
         if not runtime and ref_of(stock).name in assumed:
             runtime = stock["spec"]
     return list(map(str, get_list(runtime, "protocolVersions")))

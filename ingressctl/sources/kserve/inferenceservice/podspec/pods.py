@@ -6,7 +6,7 @@ from typing import Any
 
 from ingressctl.api.formats.mappings import get_mapping, list_items
 from ingressctl.api.refs import Raw
-from ingressctl.api.schemas import unknown_fields
+from ingressctl.api.schemas import kserve_fields
 from ingressctl.core.values import Value
 from ingressctl.sources.kserve.pods import names
 
@@ -51,7 +51,7 @@ class ComponentPod(Value, frozen=True):
 
     def build_spec(self) -> dict[str, Any]:
         """Return the pod spec, pruned and with port protocols defaulted as the API server would."""
-        containers = map(unknown_fields.prune_container, self.containers)
+        containers = map(kserve_fields.prune_container, self.containers)
         return {
             **self.fields,
             "containers": [_default_port_protocols(item) for item in containers],

@@ -16,7 +16,7 @@ from ingressctl.api import limits
 from ingressctl.api.formats.mappings import get_mapping, get_text
 from ingressctl.api.formats.messages import spelling
 from ingressctl.api.kserve import inferenceservices
-from ingressctl.api.kserve.releases import Feature
+from ingressctl.api.kserve.releases import Release
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, annotations_of, ref_of
 from ingressctl.api.switches import Switch
@@ -273,9 +273,7 @@ def has_any_runtime(namespace: str, reader: Reader) -> bool:
 def _list_defaults(reader: Reader) -> tuple[ServingRuntime, ...]:
     """Return KServe's default runtimes, unless the input shows which of them are installed."""
     names = {runtime.ref.name for runtime in _load_runtimes(CLUSTER, "", reader)}
-    defaults = _load_default_runtimes()
-    if not reader.settings.controller.has(Feature.VLLM_RUNTIME):
-        defaults = tuple(runtime for runtime in defaults if runtime.ref.name != "kserve-vllmserver")
+    defaults = _load_default_runtimes(reader.settings.controller.release)
     has_defaults = any(runtime.ref.name in names for runtime in defaults)
     return () if has_defaults or (names and presence.is_complete(CLUSTER, "", reader)) else defaults
 
@@ -327,7 +325,7 @@ def _assume_from_status(
 
     if is_known or not is_found or any(map(is_meant, written)):
         return None
-    defaults = filter(is_meant, _load_default_runtimes())
+    defaults = filter(is_meant, _load_default_runtimes(reader.settings.controller.release))
     ranked = _rank_candidates(defaults, requirements, exact=False)
     return next(iter(ranked), None) or _build_placeholder(name or requirements.format)
 
@@ -344,15 +342,19 @@ def _may_be_defined_elsewhere(name: str, model_format: str, service: Ref, reader
     if presence.is_complete(NAMESPACED, service.namespace, reader):
         return False
     written = list(chain(*_list_by_scope(service.namespace, reader, assumed=False)))
-    names = (runtime.ref.name for runtime in (*written, *_load_default_runtimes()))
+    names = (
+        runtime.ref.name
+        for runtime in (*written, *_load_default_runtimes(reader.settings.controller.release))
+    )
     has_format = any(entry.name == model_format for runtime in written for entry in runtime.formats)
     is_deleted = any(ref.group_kind in (NAMESPACED, CLUSTER) for ref in reader.settings.pruned)
     return not (is_deleted or has_format or spelling.suggest(name, names))
 
 
 @cache
-def _load_default_runtimes() -> tuple[ServingRuntime, ...]:
-    return tuple(replace(parse(obj), assumed=True) for obj in default_runtimes.list_runtimes())
+def _load_default_runtimes(release: Release | None) -> tuple[ServingRuntime, ...]:
+    runtimes = default_runtimes.list_runtimes(release)
+    return tuple(replace(parse(obj), assumed=True) for obj in runtimes)
 
 
 def _rank_candidates(

@@ -255,7 +255,9 @@ def _avoid_restart(workload: Raw, scope: ServiceScope) -> Raw:
 
 
 def _is_stopped(work: Workload) -> bool:
-    """Return whether a component is stopped, by its own or by the service's annotation."""
+    """Return whether a component is stopped, by its own annotation or with the service."""
+    if work.service.spec.suspend:
+        return True
     return work.service.can_stop and work.annotations.get(STOP_ANNOTATION, "").lower() == "true"
 
 

@@ -147,7 +147,7 @@ def test_priority_of_the_entry_that_matches() -> None:
 
 def test_shipped_runtimes_are_those_that_kserve_installs() -> None:
     recorded = {obj["metadata"]["name"]: obj for obj in installed()}
-    ours = {obj["metadata"]["name"]: obj for obj in default_runtimes.list_runtimes()}
+    ours = {obj["metadata"]["name"]: obj for obj in default_runtimes.list_runtimes(None)}
     assert ours.keys() == recorded.keys()
     for name, obj in ours.items():
         mine, theirs = runtime_selection.parse(obj), runtime_selection.parse(recorded[name])

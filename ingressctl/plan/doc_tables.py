@@ -61,7 +61,10 @@ def _format_kinds(annotation: registry.Annotation) -> str:
 
 def format_switches() -> str:
     """Return the table of compatibility switches. `version --differences` has their reasons."""
-    rows = [(f"`{row.name}`", row.reference, row.better) for row in differences.TABLE]
+    rows = []
+    for row in differences.TABLE:
+        adoption = f" KServe {row.adopted} adopted the fix." if row.adopted else ""
+        rows.append((f"`{row.name}`", row.reference + adoption, row.better))
     return format_table(("Switch", "KServe or Knative", "ingressctl"), rows)
 
 

@@ -9,9 +9,10 @@ import json
 import pytest
 
 from ingressctl.api.annotations import upstream_keys
+from ingressctl.api.formats import field_types
 from ingressctl.api.kserve import releases, upstream
 from ingressctl.api.kserve.inferenceservices import FRAMEWORKS
-from ingressctl.api.schemas import field_types, knative_fields, kserve_fields, unknown_fields
+from ingressctl.api.schemas import knative_fields, kserve_fields, unknown_fields
 from ingressctl.core.compat import differences
 from ingressctl.core.kinds import LLM_INFERENCE_SERVICE
 from ingressctl.core.settings import Settings

@@ -39,6 +39,7 @@ TABLES = {
     "annotations": doc_tables.format_annotations,
     "cli": reference.render_markdown,
     "findings": finding_reference.format_index,
+    "kserve-range": release_table.format_range,
     "kserve-releases": release_table.format_features,
     "providers": lambda: doc_tables.format_providers(plugins.load_providers()),
     "rbac": lambda: doc_tables.format_roles(plugins.load_providers()),

@@ -5,6 +5,14 @@ from ingressctl.api.kserve.releases import Feature
 from ingressctl.plan.doc_tables import format_table
 
 
+def format_range() -> str:
+    """Return the sentences that name the oldest, the newest and the stable release."""
+    return (
+        f"It knows {releases.OLDEST.name} to {releases.NEWEST.name}, the latter as of the tag "
+        f"`{releases.NEWEST.tag}`. The newest stable release is {releases.STABLE.name}.\n"
+    )
+
+
 def format_features() -> str:
     """Return the table, with the newest features first."""
     rows = [

@@ -1,7 +1,7 @@
 """Reduce the schemas of CRDs to the names and types of their fields.
 
 A CRD repeats a type, such as a container, wherever it is used. The result has each type once, under
-the shortest path at which it occurs. `ingressctl.api.schemas.field_types` describes the format.
+the shortest path at which it occurs. `ingressctl.api.formats.field_types` describes the format.
 """
 
 import json
@@ -9,7 +9,7 @@ from collections import deque
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 
-from ingressctl.api.schemas.field_types import LIST, MAP, Types, split_type
+from ingressctl.api.formats.field_types import LIST, MAP, Types, split_type
 
 Schema = Mapping[str, Any]
 

@@ -12,11 +12,11 @@ from typing import Any
 
 import msgspec
 
+from ingressctl.api.formats.field_types import Types
 from ingressctl.api.kserve import releases
 from ingressctl.api.kserve.releases import Release
 from ingressctl.api.records import Record
 from ingressctl.api.refs import Raw
-from ingressctl.api.schemas.field_types import Types
 
 _FOLDER = Path(__file__).with_name("upstream_data")
 
@@ -51,29 +51,32 @@ class DeclaredSettings(Record):
         return value == default or not (value or default)
 
 
+def _load[T](release: Release, name: str, result: type[T]) -> T:
+    return msgspec.json.decode((_FOLDER / release.name / f"{name}.json").read_bytes(), type=result)
+
+
 @cache
-def _load[T](release: str, name: str, result: type[T]) -> T:
-    return msgspec.json.decode((_FOLDER / release / f"{name}.json").read_bytes(), type=result)
-
-
 def load_settings(release: Release) -> DeclaredSettings:
     """Return a release's keys of metadata and of the ConfigMap, and their defaults."""
-    return _load(release.name, "settings", DeclaredSettings)
+    return _load(release, "settings", DeclaredSettings)
 
 
+@cache
 def load_types(release: Release) -> Types:
     """Return the fields of a release's kinds."""
-    return _load(release.name, "fields", dict)
+    return _load(release, "fields", dict)
 
 
+@cache
 def load_runtimes(release: Release) -> Mapping[str, Raw]:
     """Return the `annotations` and the reduced `spec` of each ClusterServingRuntime, by name."""
-    return _load(release.name, "runtimes", dict)
+    return _load(release, "runtimes", dict)
 
 
+@cache
 def load_presets(release: Release) -> Mapping[str, Raw]:
     """Return the routing fields in the spec of each LLMInferenceServiceConfig, by its name."""
-    return _load(release.name, "presets", dict)
+    return _load(release, "presets", dict)
 
 
 def find_later(release: Release, has_name: Callable[[Release], bool]) -> Release | None:

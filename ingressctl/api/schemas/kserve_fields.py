@@ -8,13 +8,13 @@ from collections.abc import Iterator, Mapping
 from functools import cache, lru_cache
 from typing import Any
 
+from ingressctl.api.formats.field_types import MAP, Types, split_type
 from ingressctl.api.kserve import releases, upstream
 from ingressctl.api.kserve.models import inferencegraphs as graphs
 from ingressctl.api.kserve.models import inferenceservices as services
 from ingressctl.api.kserve.releases import Release
 from ingressctl.api.refs import Raw
 from ingressctl.api.schemas import unknown_fields
-from ingressctl.api.schemas.field_types import MAP, Types, split_type
 from ingressctl.api.schemas.unknown_fields import FieldTree, UnknownField
 
 Path = tuple[str | int, ...]

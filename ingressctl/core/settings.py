@@ -73,6 +73,8 @@ class Settings(Record, dict=True):
     """Whether the CLI predicts KServe's controller, because the cluster runs no ingressctl."""
     kserve_release: str = ""
     """The version of KServe's controller, such as ``0.15.2``. "" means `releases.STABLE`."""
+    previous_kserve_release: str | None = None
+    """The version before the change that is simulated, if that change replaces it."""
     forbidden: frozenset[tuple[str, str]] = frozenset()
     """The kinds that the user of a command may not read."""
     lacks_prometheus: bool = False

@@ -1,7 +1,8 @@
 """The prediction for an LLMInferenceService equals what KServe's controller writes.
 
 A case is a folder with `input.yaml` and `expected.yaml`, next to a `defaults.yaml` that all cases
-share. INGRESSCTL_LLM_CASES names a further directory of them, recorded from the real controller.
+share. INGRESSCTL_LLM_CASES names a further directory of them, recorded from the real controller
+shortly before 0.21. The cases of this repository describe 0.22.
 """
 
 import os
@@ -11,6 +12,7 @@ from pathlib import Path
 import pytest
 import yaml
 
+from ingressctl.api.records import replace
 from ingressctl.api.refs import labels_of, ref_of
 from ingressctl.core.kinds import GATEWAY, HTTP_ROUTE, LLM_CONFIG, LLM_INFERENCE_SERVICE
 from ingressctl.core.settings import Settings
@@ -49,7 +51,8 @@ def summarize(obj):
 @pytest.mark.parametrize("case", CASES, ids=lambda case: f"{case.parent.name}/{case.name}")
 def test_the_prediction_equals_the_case(case):
     start = Snapshot.of(load(case.parent / "defaults.yaml") + load(case / "input.yaml"))
-    result = engine.run(start, CLUSTER, now=datetime(2026, 1, 1, tzinfo=UTC)).snapshot
+    settings = replace(CLUSTER, kserve_release="0.22" if case.parent == DIRECTORIES[0] else "0.21")
+    result = engine.run(start, settings, now=datetime(2026, 1, 1, tzinfo=UTC)).snapshot
     expected = {ref_of(obj): summarize(obj) for obj in load(case / "expected.yaml")}
     predicted = {
         ref: summarize(obj)

@@ -49,7 +49,7 @@ def explain(objects, *flags, path="/v1/chat/completions"):
 
 
 def test_the_assumed_version_is_named_unless_the_input_has_the_preset():
-    assert "KServe aaac4e29" in offline([*PLATFORM, CHAT], "check").out
+    assert "routes of KServe 0.21" in offline([*PLATFORM, CHAT], "check").out
     rules = [{"backendRefs": [m.to_pool("chat-inference-pool")]}]
     parents = [{"name": "kserve-ingress-gateway", "namespace": "kserve"}]
     route = {"http": {"spec": {"parentRefs": parents, "rules": rules}}}
@@ -159,7 +159,8 @@ def test_a_selector_that_kserve_merges_with_its_own_must_match_the_pods():
 def test_eight_adapters_fit_with_the_regex_strategy():
     config = builders.config("Standard", loraModelRoutingStrategy="regex")
     objects = [config, m.llm_service(adapters="abcdefgh")]
-    assert "chat-inference-pool" in explain(objects, "-H", f"{HEADER}: publishers/lab/models/h")
+    flags = ("-H", f"{HEADER}: publishers/lab/models/h", "--kserve-release", "0.22")
+    assert "chat-inference-pool" in explain(objects, *flags)
 
 
 def test_a_request_is_traced_by_path_or_by_header():

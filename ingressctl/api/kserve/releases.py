@@ -43,6 +43,21 @@ class Feature(Enum):
         "`model-based-routing-only`",
         "the annotation is ignored, so the paths keep answering",
     )
+    MEDIA_RULES = (
+        "workloads",
+        "limiting an LLM's rules for audio and images to its omni runtime",
+        "the preset has no such rules, and those of a user stay",
+    )
+    GROUP_POOL_V1 = (
+        "workloads",
+        "a user's own InferencePool v1 in a traffic group",
+        "the route names the pool in the older API group",
+    )
+    MODEL_ROUTING_MARK = (
+        "workloads",
+        "requiring `model-based-routing-enabled` of an LLM",
+        "the rules for the model header apply to every service",
+    )
     CLEAN_MODEL_PATH = (
         "workloads",
         "cleaning a model's name for its path",
@@ -281,6 +296,7 @@ _ROWS = (
         "0.20",
         "v0.20.0",
         adds=(
+            Feature.MODEL_ROUTING_MARK,
             Feature.CANARY_FIELDS,
             Feature.VLLM_RUNTIME,
             Feature.CANARY_MODEL_NAME,
@@ -308,6 +324,8 @@ _ROWS = (
             Feature.ROUTE_OWNER_CHECK,
             Feature.MODEL_ROUTING_ONLY,
             Feature.CLEAN_MODEL_PATH,
+            Feature.MEDIA_RULES,
+            Feature.GROUP_POOL_V1,
         ),
         drops=(Feature.PARTIAL_ROUTE_COMPARISON,),
     ),

@@ -52,6 +52,9 @@ def predict(
 
     `whole` also reconciles the objects that the inputs do not affect: all, or those `within`.
     """
+    if "kserve_release" in overlaid.base_platform:
+        previous = overlaid.base_platform["kserve_release"]
+        settings = replace(settings, previous_kserve_release=previous)
     admitted, rejections, warnings = dry_run.admit(overlaid, settings)
     edited = _list_edited(overlaid, admitted)
     whole = whole or bool(overlaid.base_platform)

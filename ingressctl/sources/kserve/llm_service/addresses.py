@@ -10,7 +10,7 @@ from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.core.naming import internal_host
 from ingressctl.core.routing import gateway_services
 from ingressctl.core.snapshot import Reader
-from ingressctl.sources.kserve.llm_service import http_route, names, references
+from ingressctl.sources.kserve.llm_service import names, references, route_matches
 from ingressctl.sources.kserve.llm_service.merging import MergedService
 
 _SCHEMES = {"HTTP": "http", "HTTPS": "https", "TLS": "https"}
@@ -110,7 +110,7 @@ def _list_paths(route: Raw, header: str) -> list[str]:
         for match in matches:
             path = get_mapping(match, "path").get("value") or "/"
             plain = "publisher" if path.startswith("/publishers/") else "plain"
-            style = "header" if http_route.has_header(match, header) else plain
+            style = "header" if route_matches.has_header(match, header) else plain
             rank = ("Service" not in kinds, path.count("/"), len(path), path)
             ranked.setdefault(style, []).append(rank)
     return [min(paths)[-1] for paths in ranked.values()] or ["/"]

@@ -6,10 +6,11 @@ from ingressctl.api.formats.mappings import get_mapping, omit_empty
 from ingressctl.api.knative.names import build_child_name
 from ingressctl.api.refs import Raw, Ref
 from ingressctl.core.kinds import DEPLOYMENT, LEGACY_INFERENCE_POOL, SERVICE
-from ingressctl.sources.kserve.llm_service import names, presets
+from ingressctl.sources.kserve.llm_service import names
 from ingressctl.sources.kserve.llm_service.merging import MergedService
 
 _PICKER = "router-scheduler"
+_PICKER_PORTS = ("grpc", "grpc-health", "metrics", "zmq")
 
 
 def build_object(ref: Ref, version: str, labels: Raw, spec: Raw) -> Raw:
@@ -75,7 +76,7 @@ def _list_picker_ports(service: MergedService) -> list[Raw]:
         port["name"]: port
         for container in _list_picker_containers(service)
         for port in container.get("ports", ())
-        if port.get("name") in presets.PICKER_PORTS
+        if port.get("name") in _PICKER_PORTS
     }
     return [
         {"name": name, "protocol": "TCP", "port": port["containerPort"], "targetPort": name}

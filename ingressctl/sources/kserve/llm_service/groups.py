@@ -8,8 +8,9 @@ from functools import partial
 
 from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.kserve.inferenceservices import STOP_ANNOTATION
+from ingressctl.api.kserve.releases import Feature
 from ingressctl.api.refs import Raw, Ref, annotations_of, is_terminating, ref_of, uid_of
-from ingressctl.core.kinds import LEGACY_INFERENCE_POOL, LLM_INFERENCE_SERVICE
+from ingressctl.core.kinds import INFERENCE_POOL, LEGACY_INFERENCE_POOL, LLM_INFERENCE_SERVICE
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.status import conditions
 from ingressctl.sources.kserve.llm_service import merging, names, references
@@ -42,16 +43,18 @@ def share_rules(route: Raw, service: MergedService, group: str, reader: Reader) 
 
 
 def get_backend(service: MergedService) -> Ref:
-    """Return a member's backend. KServe names a user's own pool in the older API group."""
+    """Return a member's backend. Some releases name a user's own pool in the older API group."""
     if service.pool_ref:
-        return Ref(*LEGACY_INFERENCE_POOL, service.ref.namespace, service.pool_ref)
+        kind = INFERENCE_POOL if service.has(Feature.GROUP_POOL_V1) else LEGACY_INFERENCE_POOL
+        return Ref(*kind, service.ref.namespace, service.pool_ref)
     get = names.get_pool if service.has_managed_pool else names.get_workload_service
     return get(service.ref)
 
 
 def has_unresolved_pool(service: MergedService, reader: Reader) -> bool:
-    """Return whether a member's route names a pool that does not exist in that API group."""
-    return bool(service.pool_ref) and not reader.exists(get_backend(service))
+    """Return whether a member's route names a pool that does not exist in the older API group."""
+    is_legacy = bool(service.pool_ref) and not service.has(Feature.GROUP_POOL_V1)
+    return is_legacy and not reader.exists(get_backend(service))
 
 
 def _list_ready(namespace: str, group: str, reader: Reader) -> tuple[MergedService, ...]:

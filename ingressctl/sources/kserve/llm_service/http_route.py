@@ -1,19 +1,29 @@
 """Build the HTTPRoute that KServe manages for a service."""
 
 import re
-from collections.abc import Iterator
-from typing import Any
+from functools import partial
+from hashlib import sha256
 
+from ingressctl.api import dns
 from ingressctl.api.admission import FieldError
 from ingressctl.api.formats.mappings import get_mapping
-from ingressctl.api.kserve import llm_services
+from ingressctl.api.kserve import llm_services, releases, upstream
+from ingressctl.api.kserve.releases import Feature
 from ingressctl.api.refs import Raw, annotations_of
 from ingressctl.api.schemas.acceptance import gateway_api_routes, schema
 from ingressctl.core.kinds import INFERENCE_POOL, LEGACY_INFERENCE_POOL
 from ingressctl.core.snapshot import Reader
-from ingressctl.sources.kserve.llm_service import backends, names, references
+from ingressctl.sources.kserve.llm_service import (
+    backends,
+    model_paths,
+    names,
+    references,
+    route_matches,
+)
 from ingressctl.sources.kserve.llm_service.errors import PredictionError
 from ingressctl.sources.kserve.llm_service.merging import MergedService
+from ingressctl.sources.kserve.llm_service.route_matches import has_header, list_headers
+from ingressctl.sources.kserve.llm_service.spec import LORA_STRATEGY, RULE_NAMING, Choice
 
 PATH = "spec.router.route"
 
@@ -27,17 +37,20 @@ def build(service: MergedService, reader: Reader) -> Raw | None:
     http = get_mapping(service.router, "route", "http")
     if "spec" not in http or http.get("refs"):
         return None
-    spec = dict(http["spec"])
+    spec: Raw = http["spec"]
     if parents := get_mapping(service.router, "gateway").get("refs"):
-        spec["parentRefs"] = parents
+        spec = {**spec, "parentRefs": parents}
     spec = _validate(spec, service)
     pool = _select_pool(service, reader)
     rules = [_resolve_backends(rule, service, pool) for rule in spec.get("rules", ())]
+    rules = model_paths.drop_media_matches(rules, service)
     if not _routes_by_model(service, reader):
-        rules = list(_drop_model_matches(rules, service.model_header))
+        rules = list(route_matches.drop(rules, partial(has_header, name=service.model_header)))
     elif service.models[1:]:
         rules = [_add_adapters(rule, service) for rule in rules]
-        _validate({**spec, "rules": rules}, service, has_adapters=True)
+        _check_adapters({**spec, "rules": rules}, service)
+    if _read_choice(RULE_NAMING, service) == "unique":
+        rules = [_make_name_unique(rule, service) for rule in rules]
     labels = names.build_labels(service.ref, "router")
     if group := get_mapping(service.router, "route").get("group"):
         labels[llm_services.GROUP_LABEL] = group
@@ -46,29 +59,55 @@ def build(service: MergedService, reader: Reader) -> Raw | None:
     return backends.build_object(names.get_route(service.ref), "v1", labels, spec)
 
 
-def _validate(spec: Raw, service: MergedService, *, has_adapters: bool = False) -> dict[str, Any]:
-    """Return the spec with the CRD's defaults."""
-    ref = names.get_route(service.ref)
-    route = backends.build_object(ref, "v1", {}, spec)
-    stored, errors = schema.normalize(route, gateway_api_routes.HTTP_ROUTE)
+def _normalize(spec: Raw, service: MergedService) -> tuple[Raw, list[FieldError]]:
+    route = backends.build_object(names.get_route(service.ref), "v1", {}, spec)
+    return schema.normalize(route, gateway_api_routes.HTTP_ROUTE)
+
+
+def _validate(spec: Raw, service: MergedService) -> Raw:
+    """Return the spec with the release's name for the model in its paths, and the CRD's defaults.
+
+    The model's name is blamed for an error that another name would not cause.
+    """
+    cleaned = model_paths.rename(spec, service, model_paths.clean_name(service))
+    stored, errors = _normalize(cleaned if service.has(Feature.CLEAN_MODEL_PATH) else spec, service)
     if not errors:
-        return dict(stored["spec"])
-    raise PredictionError(
-        f"the API server rejects {ref} for {errors[0].message}",
-        _suggest_fix(errors[0], has_adapters=has_adapters),
-        path="spec.model.lora.adapters" if has_adapters else PATH,
+        return get_mapping(stored, "spec")
+    _, other_errors = _normalize(model_paths.rename(spec, service, "model"), service)
+    if other_errors:
+        remedy = f"in the route's spec or its preset, {other_errors[0].remedy}"
+        raise _reject_route(other_errors[0], service, PATH, remedy)
+    remedy = "change spec.model.name, which is part of that path"
+    _, cleaned_errors = _normalize(cleaned, service)
+    if not cleaned_errors:
+        remedy += f", or upgrade KServe to {Feature.CLEAN_MODEL_PATH.since}"
+    raise _reject_route(errors[0], service, "spec.model.name", remedy)
+
+
+def _check_adapters(spec: Raw, service: MergedService) -> None:
+    _, errors = _normalize(spec, service)
+    if not errors:
+        return
+    regex = f"set ingress.{LORA_STRATEGY.field} to regex"
+    if not LORA_STRATEGY.is_known(service.release):
+        since = upstream.find_later(service.release, LORA_STRATEGY.is_known) or releases.NEWEST
+        regex = f"upgrade KServe to {since.name} and {regex}"
+    remedy = (
+        f"each adapter repeats the model's matches; remove adapters, {regex}, or set "
+        "ingress.modelBasedRoutingMode to disabled and select models by path"
+    )
+    raise _reject_route(errors[0], service, "spec.model.lora.adapters", remedy)
+
+
+def _reject_route(
+    error: FieldError, service: MergedService, path: str, remedy: str
+) -> PredictionError:
+    return PredictionError(
+        f"the API server rejects {names.get_route(service.ref)} for {error.message}",
+        remedy,
+        path=path,
         condition="HTTPRoutesReady",
         reason="HTTPRouteReconcileError",
-    )
-
-
-def _suggest_fix(error: FieldError, *, has_adapters: bool) -> str:
-    if not has_adapters:
-        return f"in the route's spec or its preset, {error.remedy}"
-    return (
-        "each adapter repeats the model's matches, so KServe's default rules allow 7; remove "
-        "adapters, set ingress.loraModelRoutingStrategy to regex if your KServe has it, or set "
-        "ingress.modelBasedRoutingMode to disabled and select models by path"
     )
 
 
@@ -102,10 +141,8 @@ def _resolve_backends(rule: Raw, service: MergedService, pool: Raw) -> Raw:
 
 def _routes_by_model(service: MergedService, reader: Reader) -> bool:
     mode = service.ingress.modelBasedRoutingMode.lower()
-    if (
-        mode == "disabled"
-        or get_mapping(service.spec, "annotations").get(names.MODEL_ROUTING) != "true"
-    ):
+    is_marked = get_mapping(service.spec, "annotations").get(names.MODEL_ROUTING) == "true"
+    if mode == "disabled" or (service.has(Feature.MODEL_ROUTING_MARK) and not is_marked):
         return False
     gateways = (reader.get(ref) or {} for ref in references.list_gateway_refs(service))
     return mode == "forced" or all(
@@ -113,27 +150,11 @@ def _routes_by_model(service: MergedService, reader: Reader) -> bool:
     )
 
 
-def has_header(match: Raw, name: str) -> bool:
-    """Return whether a match of an HTTPRoute tests a header."""
-    return bool(_list_headers(match, name))
-
-
-def _list_headers(match: Raw, name: str) -> list[Raw]:
-    headers = match.get("headers") or ()
-    return [header for header in headers if str(header.get("name")).lower() == name.lower()]
-
-
-def _drop_model_matches(rules: list[Raw], header: str) -> Iterator[Raw]:
-    for rule in rules:
-        if kept := [match for match in rule["matches"] if not has_header(match, header)]:
-            yield {**rule, "matches": kept}
-
-
 def _add_adapters(rule: Raw, service: MergedService) -> Raw:
     header, matches = service.model_header, rule["matches"]
     if not any(has_header(match, header) for match in matches):
         return rule
-    if _get_lora_strategy(service) == "regex":
+    if _read_choice(LORA_STRATEGY, service) == "regex":
         return {**rule, "matches": [_match_all_models(match, service) for match in matches]}
     # One more than the limit is enough for the route to be rejected.
     adapters = sorted(service.models[1:])[: _MAX_MATCHES + 1]
@@ -146,25 +167,44 @@ def _add_adapters(rule: Raw, service: MergedService) -> Raw:
     return {**rule, "matches": [*matches, *copies]}
 
 
-def _get_lora_strategy(service: MergedService) -> str:
-    """Return how adapters are matched. KServe has had this choice since September 2026."""
-    own = get_mapping(service.spec, "annotations").get(names.LORA_STRATEGY, "").strip()
-    strategy = (own or service.ingress.loraModelRoutingStrategy.strip() or "exact").lower()
-    if strategy not in ("exact", "regex"):
-        setting = names.LORA_STRATEGY if own else "ingress.loraModelRoutingStrategy"
-        raise _reject_strategy(f"{setting} is {strategy!r}", "set it to exact or regex")
-    return strategy
+def _read_choice(choice: Choice, service: MergedService) -> str:
+    """Return a setting's value for the service, or its default if the release does not read it."""
+    default = choice.values[0]
+    if not choice.is_known(service.release):
+        return default
+    own = choice.read_annotation(service.spec)
+    value: str = own or getattr(service.ingress, choice.field).strip().lower() or default
+    if value not in choice.values:
+        setting = choice.annotation if own else f"ingress.{choice.field}"
+        remedy = f"set it to {' or '.join(choice.values)}"
+        raise _reject_setting(f"{setting} is {value!r}", remedy, "spec.annotations" if own else "")
+    return value
+
+
+def _make_name_unique(rule: Raw, service: MergedService) -> Raw:
+    """Append a digest of the service's name to a rule's name, which is cut if it gets too long."""
+    if not (name := rule.get("name")):
+        return rule
+    suffix = _format_digest(f"{service.ref.namespace}/{service.ref.name}")
+    if len(name + suffix) > dns.SUBDOMAIN_LIMIT:
+        name = name[: dns.SUBDOMAIN_LIMIT - 2 * len(suffix)].rstrip(".-") + _format_digest(name)
+    return {**rule, "name": name + suffix}
+
+
+def _format_digest(text: str) -> str:
+    return f"-{sha256(text.encode()).hexdigest()[:8]}"
 
 
 def _match_all_models(match: Raw, service: MergedService) -> Raw:
     """Turn the match of the model's name into a pattern that also matches its adapters."""
     header, namespace, (model, *adapters) = service.model_header, service.ref[2], service.models
-    found = [(item["type"], item["value"]) for item in _list_headers(match, header)]
+    found = [(item["type"], item["value"]) for item in list_headers(match, header)]
     if found not in ([], [("Exact", names.qualify_model(namespace, model))]):
-        raise _reject_strategy(
+        raise _reject_setting(
             f"a rule matches {header} on something other than the model's name, so the regex "
             "strategy cannot add the adapters",
-            f"set {names.LORA_STRATEGY} to exact in spec.annotations",
+            f"set {LORA_STRATEGY.annotation} to exact in spec.annotations",
+            "spec.model.lora",
         )
     prefix, *choices = (
         _REGEX_SYNTAX.sub(r"\\\g<0>", name)
@@ -174,18 +214,14 @@ def _match_all_models(match: Raw, service: MergedService) -> Raw:
     return _with_header(match, header, fields)
 
 
-def _reject_strategy(text: str, remedy: str) -> PredictionError:
+def _reject_setting(text: str, remedy: str, path: str) -> PredictionError:
     return PredictionError(
-        text,
-        remedy,
-        path="spec.model.lora",
-        condition="HTTPRoutesReady",
-        reason="RoutingPreconditionNotMet",
+        text, remedy, path=path, condition="HTTPRoutesReady", reason="RoutingPreconditionNotMet"
     )
 
 
 def _with_header(match: Raw, name: str, fields: Raw) -> Raw:
-    found = _list_headers(match, name)
+    found = list_headers(match, name)
     headers = [
         {**header, **fields} if header in found else header for header in match.get("headers", ())
     ]

@@ -1,13 +1,14 @@
 """Combine a service with its presets and baseRefs, as KServe does before it builds anything."""
 
 from collections.abc import Iterator
-from functools import reduce
+from functools import cache, reduce
 from typing import Any
 
 from ingressctl.api.formats.go.gotemplate import Value as TemplateValue
 from ingressctl.api.formats.mappings import get_mapping, get_text, list_items
-from ingressctl.api.kserve import llm_services
+from ingressctl.api.kserve import llm_services, releases
 from ingressctl.api.kserve.config import configmaps
+from ingressctl.api.kserve.releases import Feature, Release
 from ingressctl.api.refs import Raw, Ref, annotations_of, labels_of, ref_of
 from ingressctl.core.kinds import LLM_CONFIG
 from ingressctl.core.missing_objects import presence
@@ -35,6 +36,12 @@ class MergedService(Value, frozen=True):
     spec: Raw
     ingress: configmaps.IngressConfig
     assumed: tuple[str, ...]
+    release: Release
+    """The release of KServe's controller, which reconciles the service in every set-up."""
+
+    def has(self, feature: Feature) -> bool:
+        """Return whether that controller has a feature."""
+        return feature not in self.release.lacking
 
     @property
     def router(self) -> Raw:
@@ -70,15 +77,16 @@ def merge(obj: Raw, reader: Reader) -> MergedService:
     requested = reduce(_merge_values, bases, own)
     model = get_mapping(requested, "model").get("name") or ref.name
     found = {name: _find_preset(name, obj, reader) for name in presets.select(requested)}
+    release = releases.find(reader.settings.kserve_release)
     layers = (
-        _read(config, reader) if config else presets.get_default(name)
+        _read(config, reader) if config else _read_default(name, release)
         for name, config in found.items()
     )
     merged = reduce(_merge_values, (*layers, *bases, own, {"model": {"name": model}}))
     ingress = _load_ingress(reader)
     expander = Expander(dict(_iter_template_fields(obj, model, ingress, reader)))
     assumed = tuple(name for name, config in found.items() if config is None)
-    return MergedService(ref, _expand(merged, expander), ingress, assumed)
+    return MergedService(ref, _expand(merged, expander), ingress, assumed, release)
 
 
 def merge_all_fields(obj: Raw, reader: Reader) -> Raw:
@@ -101,6 +109,11 @@ def _read(obj: Raw, reader: Reader) -> Raw:
         text, remedy = f"{ref_of(obj)} is invalid: {errors[0].message}", errors[0].remedy
         raise PredictionError(text, remedy, condition=_CONDITION, reason="CombineBaseError")
     return fields
+
+
+@cache
+def _read_default(preset: str, release: Release) -> Raw:
+    return spec.read({"spec": presets.load_default(preset, release)})[0]
 
 
 def _find_config(name: str, service: Ref, reader: Reader) -> Raw | None:

@@ -7,7 +7,7 @@ from ingressctl.core.kinds import HTTP_ROUTE, INFERENCE_POOL, SERVICE
 
 PORT = 8000
 MODEL_ROUTING = "serving.kserve.io/model-based-routing-enabled"
-LORA_STRATEGY = "serving.kserve.io/lora-model-routing-strategy"
+ROUTING_ONLY = "serving.kserve.io/model-based-routing-only"
 
 
 def get_route(service: Ref) -> Ref:

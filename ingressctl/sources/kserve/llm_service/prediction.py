@@ -18,6 +18,7 @@ from ingressctl.sources.kserve.llm_service import (
     groups,
     http_route,
     merging,
+    model_paths,
     names,
     presets,
     references,
@@ -84,9 +85,9 @@ def _read_pool_selector(service: MergedService, reader: Reader) -> Mapping[str, 
 def _run_steps(service: MergedService, group: str, result: Prediction, reader: Reader) -> None:
     result.models = service.models
     if presets.ROUTE in service.assumed:
-        name = presets.PREFIX + presets.ROUTE
+        name, version = presets.PREFIX + presets.ROUTE, service.release.name
         result.findings.append(
-            Finding.of(codes.LLM_PRESET_ASSUMED, service.ref, name=name, version=presets.VERSION)
+            Finding.of(codes.LLM_PRESET_ASSUMED, service.ref, name=name, version=version)
         )
     result.add(backends.build_workload_service(service))
     gateways = references.list_gateway_refs(service)
@@ -96,6 +97,7 @@ def _run_steps(service: MergedService, group: str, result: Prediction, reader: R
     has_legacy_api = LEGACY_INFERENCE_POOL not in reader.settings.absent
     result.add(*backends.iter_pool_objects(service, has_legacy_api=has_legacy_api))
     if route := http_route.build(service, reader):
+        route = model_paths.apply_routing_only(route, service, reader)
         route = groups.share_rules(route, service, group, reader) if group else route
         result.add(route)
         routes.append(route)

@@ -1,97 +1,19 @@
-"""The routing fields of KServe's presets, for inputs that do not include them."""
-
-from collections.abc import Mapping
+"""Select the presets that a service needs, and supply those that the input lacks."""
 
 from ingressctl.api.formats.mappings import get_mapping
-from ingressctl.api.inference_pools import PICKER_PORT
+from ingressctl.api.kserve import upstream
+from ingressctl.api.kserve.releases import Release
 from ingressctl.api.refs import Raw
-from ingressctl.core.kinds import INFERENCE_POOL
-from ingressctl.sources.kserve.llm_service import names
-
-VERSION = "aaac4e29 (August 2026, after 0.20)"
-"""The KServe commit that these presets follow. The route's rules change in most releases."""
+from ingressctl.sources.kserve.llm_service.errors import PredictionError
 
 PREFIX = "kserve-"
 ROUTE, SCHEDULER = "config-llm-router-route", "config-llm-scheduler"
-PICKER_PORTS = {"grpc": PICKER_PORT, "grpc-health": 9003, "metrics": 9090, "zmq": 5557}
+OMNI_RUNTIME = "kserve-llm-omni"
 
-_ENDPOINTS = ("completions", "chat/completions", "responses", "messages")
-_OWN_PATH = "/{{ .ObjectMeta.Namespace }}/{{ .ObjectMeta.Name }}"
-_MODEL = names.qualify_model("{{ .ObjectMeta.Namespace }}", "{{ .Spec.Model.Name }}")
-_HEADERS = [{"name": "{{ .GlobalConfig.ModelBasedRoutingHeaderName }}", "value": _MODEL}]
-_POOL = {
-    "group": INFERENCE_POOL[0],
-    "kind": INFERENCE_POOL[1],
-    "name": "{{ ChildName .ObjectMeta.Name `-inference-pool` }}",
-}
-_SERVICE = {"name": "{{ ChildName .ObjectMeta.Name `-kserve-workload-svc` }}"}
-
-
-def _build_rule(name: str, backend: Raw, matches: list[Raw]) -> dict[str, object]:
-    return {
-        "name": f"v1-{name.replace('/', '-')}",
-        "matches": matches,
-        "backendRefs": [{**backend, "port": names.PORT}],
-        "timeouts": {"request": "0s", "backendRequest": "0s"},
-    }
-
-
-def _build_prefix_rule(name: str, backend: Raw, prefix: str, path: str = "") -> Raw:
-    rewrite = {"path": {"type": "ReplacePrefixMatch", "replacePrefixMatch": path or "/"}}
-    rule = _build_rule(name, backend, [{"path": {"value": prefix + path}}])
-    return rule | {"filters": [{"type": "URLRewrite", "urlRewrite": rewrite}]}
-
-
-def _build_rules() -> list[Raw]:
-    exact: list[Raw] = [
-        {"path": {"type": "Exact", "value": f"/v1/{endpoint}{end}"}, "headers": _HEADERS}
-        for endpoint in _ENDPOINTS
-        for end in ("", "/")
-    ]
-    return [
-        *(
-            _build_prefix_rule(f"{endpoint}-path", _POOL, _OWN_PATH, f"/v1/{endpoint}")
-            for endpoint in _ENDPOINTS
-        ),
-        _build_rule("model-routing", _POOL, exact),
-        *(
-            _build_prefix_rule(f"{endpoint}-publisher-path", _POOL, f"/{_MODEL}", f"/v1/{endpoint}")
-            for endpoint in _ENDPOINTS
-        ),
-        _build_prefix_rule("publisher-path-catch-all", _SERVICE, f"/{_MODEL}"),
-        _build_prefix_rule("catch-all-path", _SERVICE, _OWN_PATH),
-        _build_rule("catch-all-model-routing", _SERVICE, [{"headers": _HEADERS}]),
-    ]
-
-
-_PARENT = {
-    "name": "{{ .GlobalConfig.IngressGatewayName }}",
-    "namespace": "{{ .GlobalConfig.IngressGatewayNamespace }}",
-}
-_POOL_SPEC = {
-    "endpointPickerRef": {
-        "group": "",
-        "kind": "Service",
-        "name": "{{ ChildName .ObjectMeta.Name `-epp-service` }}",
-        "port": {"number": PICKER_PORT},
-        "failureMode": "FailOpen",
-    },
-    "selector": {
-        "matchLabels": {
-            "app.kubernetes.io/name": "{{ .ObjectMeta.Name }}",
-            "app.kubernetes.io/part-of": "llminferenceservice",
-            "kserve.io/component": "workload",
-        }
-    },
-    "targetPorts": [{"number": names.PORT}],
-}
-_PICKER = {
-    "name": "main",
-    "ports": [{"name": name, "containerPort": port} for name, port in PICKER_PORTS.items()],
-}
-_ROUTERS: Mapping[str, Raw] = {
-    ROUTE: {"route": {"http": {"spec": {"parentRefs": [_PARENT], "rules": _build_rules()}}}},
-    SCHEDULER: {"scheduler": {"pool": {"spec": _POOL_SPEC}, "template": {"containers": [_PICKER]}}},
+_SINGLE_NODE = "config-llm-template"
+_BY_RUNTIME = {
+    OMNI_RUNTIME: (_SINGLE_NODE, "config-llm-omni-template"),
+    "kserve-llm-sglang": ("config-sglang-template",),
 }
 
 
@@ -102,14 +24,27 @@ def select(spec: Raw) -> list[str]:
         selected.append(SCHEDULER)
     if "route" in router and not get_mapping(router, "route", "http").get("refs"):
         selected.append(ROUTE)
+    return [*selected, *_select_workloads(spec)]
+
+
+def _select_workloads(spec: Raw) -> tuple[str, ...]:
+    if "prefill" not in spec and "worker" not in spec:
+        return _BY_RUNTIME.get(str(spec.get("runtime")), (_SINGLE_NODE,))
     role = "decode-" if "prefill" in spec else ""
     parallelism = "pipeline" if get_mapping(spec, "parallelism").get("pipeline") else "data"
     workload = f"worker-{parallelism}-parallel" if "worker" in spec else "template"
-    return [*selected, f"config-llm-{role}{workload}"]
+    return (f"config-llm-{role}{workload}",)
 
 
-def get_default(preset: str) -> Raw:
-    """Return a preset's spec. Those of workloads only turn routing by model name on."""
-    if preset in _ROUTERS:
-        return {"router": _ROUTERS[preset]}
-    return {"annotations": {names.MODEL_ROUTING: "true"}}
+def load_default(preset: str, release: Release) -> Raw:
+    """Return the routing fields of a preset that a release installs. Raises PredictionError.
+
+    A workload's preset that only the user can supply is assumed to route like the usual one.
+    """
+    installed = upstream.load_presets(release)
+    if not installed:
+        raise PredictionError(
+            f"KServe {release.name} has no LLMInferenceServices",
+            "name the release that reconciles them with --kserve-release",
+        )
+    return installed.get(PREFIX + preset, installed[PREFIX + _SINGLE_NODE])

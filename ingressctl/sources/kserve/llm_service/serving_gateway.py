@@ -45,7 +45,10 @@ def find(service: Ref, routes: Sequence[Raw], reader: Reader) -> ServingGateway:
     found = [(route, prefix) for route in routes if (prefix := _find_prefix(service, route))]
     if not found:
         path = names.get_own_path(service)
-        remedy = f"use KServe's default rules, or add one that removes the prefix {path}"
+        remedy = (
+            f"use KServe's default rules without {names.ROUTING_ONLY}, or add a rule that removes "
+            f"the prefix {path}"
+        )
         raise NoGatewayError(f"no rule of {ref_of(routes[0])} matches {path}{_CHAT}", remedy)
     error = NoGatewayError(f"{ref_of(found[0][0])} has no Gateway", "set spec.router.gateway.refs")
     for route, prefix in found:

@@ -88,7 +88,10 @@ def _predict_previous(obj: Raw, reader: Reader) -> Prediction | None:
         snapshot, stored = reader.snapshot, obj
     if not (uid_of(stored) and stored.get("status")):
         return None
-    return prediction.predict(stored, Reader(snapshot, reader.settings, providers=reader.providers))
+    settings = reader.settings
+    if settings.previous_kserve_release is not None:
+        settings = replace(settings, kserve_release=settings.previous_kserve_release)
+    return prediction.predict(stored, Reader(snapshot, settings, providers=reader.providers))
 
 
 def _list_stored(obj: Raw, reader: Reader) -> dict[Ref, Raw]:

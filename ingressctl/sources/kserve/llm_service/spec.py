@@ -1,16 +1,42 @@
 """Read and validate the fields of an LLMInferenceService or its configs that decide routes."""
 
 from collections.abc import Iterator
+from typing import NamedTuple
 
 from ingressctl.api import dns, limits
 from ingressctl.api.admission import Admitted, FieldError
 from ingressctl.api.formats.mappings import get_mapping, omit_empty
+from ingressctl.api.kserve import releases, upstream
+from ingressctl.api.kserve.releases import Release
 from ingressctl.api.refs import Raw, kind_of, ref_of
 from ingressctl.api.schemas.acceptance import schema
 from ingressctl.api.schemas.acceptance.schema import ANY, TEXT, integer, list_of, map_of, struct
 from ingressctl.core.kinds import LLM_INFERENCE_SERVICE
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Snapshot
+
+
+class Choice(NamedTuple):
+    """A field of the ConfigMap's `ingress` key, which an annotation in the spec overrides."""
+
+    field: str
+    annotation: str
+    values: tuple[str, ...]
+    """The first one is the default."""
+
+    def is_known(self, release: Release) -> bool:
+        """Return whether a release reads the setting."""
+        return upstream.load_settings(release).has_field("ingress", self.field)
+
+    def read_annotation(self, spec: Raw) -> str:
+        """Return the value that a service's spec chooses, or ""."""
+        return str(get_mapping(spec, "annotations").get(self.annotation, "")).strip().lower()
+
+
+LORA_STRATEGY = Choice(
+    "loraModelRoutingStrategy", "serving.kserve.io/lora-model-routing-strategy", ("exact", "regex")
+)
+RULE_NAMING = Choice("routeRuleNaming", "serving.kserve.io/route-rule-naming", ("preset", "unique"))
 
 _ROUTE = "spec.router.route"
 _NAME = struct("name", name=TEXT)
@@ -61,6 +87,7 @@ _OBJECT = struct(
         model=struct(name=TEXT, lora=struct(adapters=list_of(struct(name=TEXT)))),
         baseRefs=list_of(_NAME),
         router=_ROUTER,
+        runtime=TEXT,
         prefill=struct(**_WORKLOAD),
         **_WORKLOAD,
     ).defaulting_to({})
@@ -108,7 +135,16 @@ def admit(obj: Raw, *, old: Raw | None, snapshot: Snapshot, settings: Settings) 
     spec, errors = read(obj)
     if kind_of(obj) == LLM_INFERENCE_SERVICE:
         errors += find_conflicts(spec, ref_of(obj).namespace)
+        errors += _check_choices(spec, releases.find(settings.kserve_release))
     return Admitted(obj, tuple(errors))
+
+
+def _check_choices(spec: Raw, release: Release) -> Iterator[FieldError]:
+    for choice in (LORA_STRATEGY, RULE_NAMING):
+        value = choice.read_annotation(spec)
+        if value and value not in choice.values and choice.is_known(release):
+            remedy = f"set it to {' or '.join(choice.values)}"
+            yield FieldError(f"{choice.annotation} is {value!r}", "spec.annotations", remedy)
 
 
 def find_conflicts(spec: Raw, namespace: str) -> Iterator[FieldError]:

@@ -1,7 +1,7 @@
 """Check for the ways in which Istio fails to reach a picker, or calls the wrong one.
 
-istiod keeps one picker for each rule name of a listener's hostname. Istio 1.32 and 1.29.9 give each
-backend its own. Without istiod in the input, the older behavior is assumed.
+istiod keeps one picker for each rule name of a listener's hostname. Istio 1.32 and some patches
+give each backend its own. Without istiod in the input, the older behavior is assumed.
 """
 
 import re
@@ -10,6 +10,7 @@ from collections.abc import Container, Iterator
 
 from ingressctl.api.formats.mappings import get_list, get_mapping
 from ingressctl.api.inference_pools import Pool
+from ingressctl.api.kserve import releases, upstream
 from ingressctl.api.refs import Raw, Ref, controller_of, labels_of, ref_of
 from ingressctl.core.kinds import DEPLOYMENT, HTTP_ROUTE
 from ingressctl.core.naming import internal_host
@@ -25,6 +26,12 @@ from ingressctl.providers.gateway_api import route_rules
 from ingressctl.providers.istio import gateways, mesh
 
 _VERSION = re.compile(r"v?(\d{1,4})\.(\d{1,4})\.(\d{1,4})")
+_FIRST_FIXED: dict[tuple[int, ...], tuple[int, ...]] = {
+    (1, 29): (1, 29, 9),
+    (1, 30): (1, 30, 6),
+    (1, 31): (1, 31, 2),
+}
+"""For the minor versions before 1.32, the first patch that keeps a picker for each backend."""
 _UPGRADE = "upgrade to Istio 1.32, which keeps a picker for each backend"
 _SKIP_VERIFY = "trafficPolicy.tls: {mode: SIMPLE, insecureSkipVerify: true}"
 
@@ -90,7 +97,7 @@ def has_picker_per_backend(reader: Reader) -> bool:
     found = [obj for obj in reader.list(DEPLOYMENT) if ref_of(obj).name.startswith("istiod")]
     versions = list(map(_read_version, found))
     return bool(versions) and all(
-        version >= (1, 32) or (1, 29, 9) <= version < (1, 30) for version in versions
+        version >= _FIRST_FIXED.get(version[:2], (1, 32)) for version in versions
     )
 
 
@@ -157,13 +164,18 @@ def _report_name_clash(
     loser: tuple[Raw, Ref], winner: tuple[Raw, Ref], name: str, entry: str, reader: Reader
 ) -> Finding:
     route, other = ref_of(loser[0]), ref_of(winner[0])
-    where = " in KServe's route preset" if controller_of(loser[0]) else ""
+    rename = "remove the rule names or make them unique"
+    if controller_of(loser[0]):
+        settings = upstream.load_settings(releases.find(reader.settings.kserve_release))
+        if settings.has_field("ingress", "routeRuleNaming"):
+            rename = "set ingress.routeRuleNaming to unique in inferenceservice-config"
+        else:
+            rename = "remove the rule names in KServe's route preset or make them unique"
     return Finding.of(
         codes.PICKER_SHARED,
         *uses.with_owners(reader, route, other, loser[1]),
         text=f"{route} and {other} both have a rule named {name} at Gateway {entry}, so Istio "
         f"sends the requests of both to the picker of {winner[1]}, and they all get 503 while that "
         "pool has no pod",
-        remedy=f"remove the rule names{where} or make them unique, give each route a listener of "
-        f"its own, or {_UPGRADE}",
+        remedy=f"{rename}, give each route a listener of its own, or {_UPGRADE}",
     )

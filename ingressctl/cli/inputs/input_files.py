@@ -140,7 +140,7 @@ def read(
             base, current = _read_both(flags, against, need_files=need_files, as_written=as_written)
         if base:
             versions.align(base, current)
-    for loaded in () if as_written else filter(None, (current, base)):
+    for loaded in filter(None, (current, base)):
         _add_chart_settings(loaded)
     printer.print_warnings((*current.warnings, *(base.warnings if base else ())))
     return InputFiles(

@@ -16,11 +16,13 @@ spec:
       predictor:
         name: blue
         model:
+          name: ""
           modelFormat: {name: sklearn}
           storageUri: gs://models/iris/2
     - trafficPercent: 10
       predictor:
         name: green
         model:
+          name: ""
           modelFormat: {name: sklearn}
           storageUri: gs://models/iris/3

@@ -26,6 +26,7 @@ spec:
       predictor:
         name: next
         model:
+          name: ""
           modelFormat: {name: huggingface}
           storageUri: hf://Qwen/Qwen3-8B
 ---

@@ -25,5 +25,6 @@ spec:
       predictor:
         name: next
         model:
+          name: ""
           modelFormat: {name: sklearn}
           storageUri: gs://models/churn/2

@@ -17,5 +17,6 @@ spec:
       predictor:
         name: blue
         model:
+          name: ""
           modelFormat: {name: sklearn}
           storageUri: gs://models/wine/2

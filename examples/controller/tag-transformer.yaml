@@ -23,5 +23,6 @@ spec:
       predictor:
         name: blue
         model:
+          name: ""
           modelFormat: {name: sklearn}
           storageUri: gs://models/iris/2

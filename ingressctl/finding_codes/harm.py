@@ -76,6 +76,7 @@ _ADVICE = (
     codes.GATE_MISSES_GRPC_ERRORS,
     codes.PLAN_REACHES_PODS,
     codes.RELEASE_REJECTS_UPDATES,
+    codes.CANARY_BLOCKS_UPDATES,
 )
 """Requests work, but a timeout, a scheme or another setting deserves a review."""
 

@@ -147,7 +147,7 @@ spec:
     - trafficPercent: 120
       predictor:
         name: blue
-        model: {modelFormat: {name: sklearn}, storageUri: gs://models/iris/2}
+        model: {name: "", modelFormat: {name: sklearn}, storageUri: gs://models/iris/2}
 ```
 
 Fix: Correct the field that the message names. Its `help` line gives the allowed values.

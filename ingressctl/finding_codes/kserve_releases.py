@@ -88,6 +88,25 @@ service `iris` is created in its namespace.
 Fix: Rename your object, and give it hosts of its own.
 """
 
+CANARY_BLOCKS_UPDATES = define(
+    "IC7455",
+    "warning",
+    "KServe rejects the next apply of a canary",
+    "KServe accepts this canary in a new service, but not when the manifest is applied again or "
+    "edited: {text}",
+    "{remedy}",
+)
+"""Cause: KServe's CRD requires a few fields of a canary that it does not require of the predictor,
+above all the `name` of its model. From 0.21, KServe's webhook adds them only together with another
+default, as it does when the service is created. Flux applies every manifest in each sync, so the
+rejection stops all of them. Where ingressctl's webhook runs beside KServe, it adds the fields.
+
+Example: On KServe 0.21 alone, a service is created with a canary whose `model` has no `name`.
+
+Fix: Add `name: ""` to the canary's `model`. The empty name restarts no pod, and stays valid if you
+copy the model to `spec.predictor`.
+"""
+
 DEFAULT_MODE_LOCKS_SERVICE = define(
     "IC7457",
     "error",

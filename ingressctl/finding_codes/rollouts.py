@@ -46,7 +46,7 @@ Example: The canary keeps half of the traffic.
 +    - trafficPercent: 0
        predictor:
          name: blue
-         model: {modelFormat: {name: sklearn}, storageUri: gs://models/iris/2}
+         model: {name: "", modelFormat: {name: sklearn}, storageUri: gs://models/iris/2}
 ```
 
 Fix: Remove the annotation in the same change.

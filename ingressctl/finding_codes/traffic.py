@@ -137,7 +137,7 @@ spec:
     - trafficPercent: 10
       predictor:
         name: blue
-        model: {modelFormat: {name: sklearn}, storageUri: gs://models/iris/2}
+        model: {name: "", modelFormat: {name: sklearn}, storageUri: gs://models/iris/2}
 ```
 
 Fix: Follow the `help` line. It has the command that points the caller at the Service
@@ -359,7 +359,7 @@ spec:
     - trafficPercent: 10
       predictor:
         name: blue
-        model: {modelFormat: {name: sklearn}, storageUri: gs://models/iris/2}
+        model: {name: "", modelFormat: {name: sklearn}, storageUri: gs://models/iris/2}
 ```
 
 Fix: Follow the `help` line. It has the command that points the caller at the Service
@@ -394,7 +394,7 @@ spec:
     - trafficPercent: 10
       predictor:
         name: blue
-        model: {modelFormat: {name: sklearn}, storageUri: gs://models/iris/2}
+        model: {name: "", modelFormat: {name: sklearn}, storageUri: gs://models/iris/2}
 ```
 
 ```sh
@@ -434,7 +434,7 @@ spec:
     - trafficPercent: 10
       predictor:
         name: blue
-        model: {modelFormat: {name: sklearn}, storageUri: gs://models/iris/2}
+        model: {name: "", modelFormat: {name: sklearn}, storageUri: gs://models/iris/2}
 ```
 
 Fix: None is needed. Do not judge a canary by the service's explanations.

@@ -85,3 +85,19 @@ def test_only_the_gateway_whose_hosts_follow_the_domains_keeps_the_held_ones(fla
     called = [obj for obj in gateways if list_called(objects, "gateways", obj, obj)]
     assert [len(obj["spec"]["servers"]) for obj in called] == [2] * is_called
     assert not any(list_required(objects, "gateways", obj, obj) for obj in gateways)
+
+
+@pytest.mark.parametrize(
+    ("values", "is_called"),
+    [
+        (("--values=values/beside-kserve.yaml", "--set=knative.enabled=false"), True),
+        (ROLLOUTS, True),
+        (ALONE, False),
+    ],
+)
+def test_each_release_beside_kserve_completes_a_canary(values, is_called):
+    canary = {"trafficPercent": 20, "predictor": {"name": "blue", **build_model("v2")}}
+    obj = apply_merge_patch(PLAIN, {"spec": {"canary": [canary]}})
+    called = list_called(render(*values), "inferenceservices", obj, PLAIN)
+    policies = [item["failurePolicy"] for item in called if item["name"].startswith("canary-")]
+    assert policies == ["Ignore"] * is_called

@@ -5,7 +5,7 @@ BLUE = """\
     predictor:
       name: blue
       minReplicas: 1
-      model: {modelFormat: *format, storageUri: "gs://iris/2"}
+      model: {name: "", modelFormat: *format, storageUri: "gs://iris/2"}
 """
 STANDARD = f"""\
 # The iris model
@@ -28,7 +28,7 @@ spec:
   - trafficPercent: 10
     predictor:
       name: green
-      model: {{modelFormat: *format, storageUri: "gs://iris/3"}}
+      model: {{name: "", modelFormat: *format, storageUri: "gs://iris/3"}}
 """
 PLAN = "ingressctl.dev/rollout: |\n      canary: blue\n      steps: [{weight: 5}, {weight: 50}]"
 

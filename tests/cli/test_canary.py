@@ -336,7 +336,7 @@ def test_a_promotion_mentions_the_edits_if_the_setup_is_unknown(path, flags):
 
 
 def test_a_promotion_does_not_copy_the_container_name(path):
-    path.write_text(STANDARD.replace('"gs://iris/2"', '"gs://iris/2", name: blue'))
+    path.write_text(STANDARD.replace('name: ""', "name: blue", 1))
     assert canary(path, "promote blue").code == 0
     assert path.read_text() == PROMOTED
 

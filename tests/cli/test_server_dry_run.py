@@ -1,9 +1,13 @@
 """`preview` lets a cluster judge the changed objects, and falls back to its own rules."""
 
+import json
+
 import pytest
 import yaml
 
+from ingressctl.api.formats.merge_patch import apply_merge_patch
 from ingressctl.api.kserve import kserve_controller
+from ingressctl.plan.manifests import last_applied
 from tests.apiserver.statuses import StatusError
 from tests.cli.cli_runner import run
 from tests.unit.plan.checks.objects import config, gateway
@@ -162,3 +166,17 @@ def test_a_cluster_without_any_gateway_draws_a_warning(api, preview):
     settings["data"]["deploy"] = '{"defaultDeploymentMode": "Standard"}'
     assert "[IC4609]" in preview(MODEL, settings).err
     assert "[IC4609]" not in preview(MODEL, settings, gateway()).err
+
+
+def test_a_list_is_submitted_without_its_stored_defaults(api, preview):
+    """KServe's webhook answers differently if it has nothing to add."""
+    container = {"name": "kserve-container", "image": "prepare:1"}
+    applied = apply_merge_patch(MODEL, {"spec": {"transformer": {"containers": [container]}}})
+    defaulted = {**container, "resources": {"limits": {"cpu": "1"}}}
+    metadata = {"uid": "1", "annotations": {last_applied.ANNOTATION: json.dumps(applied)}}
+    patch = {"metadata": metadata, "spec": {"transformer": {"containers": [defaulted]}}}
+    api.manifests.append(apply_merge_patch(applied, patch))
+    received = []
+    api.admit = lambda obj: received.append(obj) or obj
+    preview(apply_merge_patch(applied, {"spec": {"predictor": {"minReplicas": 2}}}))
+    assert [obj["spec"]["transformer"]["containers"] for obj in received] == [[container]]

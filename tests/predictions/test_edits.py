@@ -41,6 +41,7 @@ both_setups = pytest.mark.parametrize("setup", ["kserve", "beside"])
 def with_canary(percent, uri="gs://m/2", stable="gs://m/1"):
     obj = service(uri=stable)
     predictor = service(uri=uri)["spec"]["predictor"] | {"name": "blue"}
+    predictor["model"]["name"] = ""
     obj["spec"]["canary"] = [{"trafficPercent": percent, "predictor": predictor}]
     return obj
 

@@ -83,3 +83,15 @@ async def test_the_charts_gateway_keeps_the_hosts_of_the_accepted_settings(serve
         old = build("*.old.org", "*.older.org")
         kept = await caller.mutate(build("*.new.org"), old, "/mutate-gateway")
     assert kept == build("*.new.org", "*.old.org")
+
+
+async def test_a_canary_gets_the_empty_fields_that_kserve_stores(beside):
+    model = {"modelFormat": {"name": "sklearn"}, "storageUri": "s3://m/2"}
+
+    def build(**fields):
+        canary = {"trafficPercent": 20, "predictor": {"name": "blue", "model": model | fields}}
+        return apply_merge_patch(service(), {"spec": {"canary": [canary]}})
+
+    stored = build(name="", resources={})
+    assert await beside.mutate(build(), service(), "/mutate-canaries") == stored
+    assert await beside.mutate(build(name=""), stored, "/mutate-canaries") == build(name="")

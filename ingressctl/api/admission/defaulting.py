@@ -48,7 +48,7 @@ def default(
     `config` is the data of inferenceservice-config, and `old` is the stored object on update.
     Raises configmaps.ConfigError if the configuration is invalid.
     """
-    service: Dict = _copy_json(dict(obj))
+    service: Dict = copy_json(dict(obj))
     spec = _as_dict(service.get("spec"))
     if spec is None:
         return service
@@ -63,15 +63,22 @@ def default(
     return service
 
 
-def _copy_json(value: Any) -> Any:
+def add_zero_values(obj: Raw) -> Raw:
+    """Return a copy of the InferenceService with only the empty values that KServe serializes."""
+    service: Dict = copy_json(dict(obj))
+    _write_zero_values(_as_dict(service.get("spec")) or {})
+    return service
+
+
+def copy_json(value: Any) -> Any:
     """Deep-copy JSON data, except for the status and managedFields, which get no defaults."""
     if isinstance(value, dict):
         return {
-            key: inner if key in ("status", "managedFields") else _copy_json(inner)
+            key: inner if key in ("status", "managedFields") else copy_json(inner)
             for key, inner in value.items()
         }
     if isinstance(value, list):
-        return [_copy_json(inner) for inner in value]
+        return [copy_json(inner) for inner in value]
     return value
 
 

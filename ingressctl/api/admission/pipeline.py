@@ -1,16 +1,17 @@
 """The full admission sequence: apply defaults, then validate."""
 
 from collections.abc import Iterable, Mapping
+from functools import partial
 from itertools import islice
 
 from ingressctl.api import limits
-from ingressctl.api.admission import implementations, schema
+from ingressctl.api.admission import canary_fields, implementations, schema
 from ingressctl.api.admission.defaulting import default
 from ingressctl.api.admission.validation import validate
 from ingressctl.api.kserve import inferencegraphs
 from ingressctl.api.kserve.models.inferencegraphs import InferenceGraph
 from ingressctl.api.kserve.models.inferenceservices import InferenceService
-from ingressctl.api.kserve.releases import NO_FEATURES, Features
+from ingressctl.api.kserve.releases import NO_FEATURES, Feature, Features
 from ingressctl.api.records import Record
 from ingressctl.api.refs import Raw
 from ingressctl.api.refusals import Differs, FieldError, Operation
@@ -48,14 +49,20 @@ def admit(
         _, errors = schema.parse(InferenceGraph, new)
         if errors:
             return Admitted(new, errors)
+    missing_now: tuple[FieldError, ...] = ()
+    missing_later: tuple[FieldError, ...] = ()
     if new.get("kind") != "InferenceService" or operation == "delete":
         stored = new
     else:
+        add_defaults = partial(default, config=config, differs=differs, lacking=lacking)
+        if Feature.CANARY_MODEL_NAME in lacking and Feature.CANARY_FIELDS not in lacking:
+            missing_now, missing_later = canary_fields.review(new, old, add_defaults)
+            new = canary_fields.complete(new)
         if not differs(Switch.REPORT_MISSING_PREDICTOR) and _has_empty_predictor(new):
             reason = implementations.format_exactly_one_error("predictor")
             return Admitted(new, (FieldError(_PANIC, "spec.predictor", reason),))
-        stored = default(new, config=config, differs=differs, old=old, lacking=lacking)
-    errors = validate(
+        stored = add_defaults(new, old=old)
+    errors = missing_now + validate(
         stored,
         old=old,
         operation=operation,
@@ -64,6 +71,8 @@ def admit(
         peers=peers,
         lacking=lacking,
     )
+    if missing_later and not errors:
+        return Admitted(stored, (), missing_later, warning_code="IC7455")
     return Admitted(stored, errors, () if errors else _collect_warnings(stored, differs))
 
 

@@ -4,6 +4,7 @@ from collections.abc import Iterable, Iterator, Mapping
 
 import msgspec
 
+from ingressctl.api.admission import canary_fields
 from ingressctl.api.kserve.inferenceservices import InferenceService
 from ingressctl.api.kserve.rollouts import Progress
 from ingressctl.api.records import Record
@@ -38,7 +39,7 @@ class Prediction(Record):
 
 def predict(obj: Raw, target: Target) -> Prediction:
     """Admit and reconcile `obj` in place of the target."""
-    context = target.context
+    context, obj = target.context, canary_fields.complete(obj)  # as every edit writes it
     snapshot, settings = context.overlay.snapshot.overlay((obj,)), context.settings
     old = target.obj if uid_of(target.obj) else None
     review = admission_review.review(obj, old=old, snapshot=snapshot, settings=settings)

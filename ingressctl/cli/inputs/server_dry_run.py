@@ -74,7 +74,9 @@ def add_verdicts(
 
 
 def _is_changed(item: InputObject) -> bool:
-    return item.before is None or _get_written(item.obj) != _get_written(item.before)
+    if item.before is None or item.has_incomplete_canary:
+        return True
+    return _get_written(item.obj) != _get_written(item.before)
 
 
 def _get_written(obj: Raw) -> Raw:
@@ -101,7 +103,7 @@ def _configures_webhooks(item: InputObject, context: CommandContext) -> bool:
 def _build_write(item: InputObject) -> Write:
     from ingressctl.cluster.client.dry_runs import Write
 
-    ref, written = item.ref, _get_written(item.obj)
+    ref, written = item.ref, _get_written(item.build_request())
     version = str(item.obj["apiVersion"]).rpartition("/")[2]
     path = kinds.BY_IDENTITY[ref.group_kind].path(version, ref.namespace)
     if item.before and item.manifest:

@@ -3,6 +3,7 @@
 from collections.abc import Collection, Mapping, Sequence
 
 from ingressctl import __version__
+from ingressctl.api.admission import canary_fields
 from ingressctl.api.formats.messages import field_paths
 from ingressctl.api.kserve import inferenceservices, rollout_holds, rollouts, route_labels
 from ingressctl.api.kserve.pins import rollout_pins, route_pins
@@ -19,7 +20,7 @@ from ingressctl.core.provider import Provider
 from ingressctl.core.results.outcome import Event, Finding
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.interface import Source
-from ingressctl.reconcile.admission import decisions, registration
+from ingressctl.reconcile.admission import admission_review, decisions, registration
 from ingressctl.reconcile.guard import gateway_hosts
 from ingressctl.reconcile.resources import cache_filter
 
@@ -70,6 +71,14 @@ class ResourceWebhooks:
         reader = await self._read_references(request)
         decision = decisions.review_object(obj, old, reader, is_deployer=request.is_deployer)
         return self._respond(request, decision)
+
+    async def mutate_canaries(self, request: AdmissionRequest) -> AdmissionResponse:
+        """Add the fields without which KServe's CRD rejects a canary."""
+        obj = request.obj
+        if not self._is_managed(obj, request.old) or admission_review.check_limits(obj):
+            return AdmissionResponse()
+        stored = canary_fields.complete_like_kserve(obj)
+        return AdmissionResponse(patch=tuple(json_patch.diff(obj, stored)))
 
     async def mutate_traffic(self, request: AdmissionRequest) -> AdmissionResponse:
         """Keep KServe's update of a Knative Service from reviving an abandoned canary."""

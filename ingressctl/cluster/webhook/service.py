@@ -107,6 +107,8 @@ class AdmissionService:
         }
         if config.settings.controller.shares_admission:
             webhooks["/mutate-traffic"] = resources.mutate_traffic
+        if config.settings.controller.completes_canaries:
+            webhooks["/mutate-canaries"] = resources.mutate_canaries
         if config.settings.controller.drives_revisions:
             webhooks["/mutate-rollouts"] = resources.mutate_rollout
             webhooks["/mutate-routes"] = resources.mutate_route

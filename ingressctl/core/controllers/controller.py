@@ -90,6 +90,11 @@ class Controller(Record, kw_only=True):
     lacking: Features = NO_FEATURES
     """The features that are missing because an older release of KServe writes their part."""
 
+    @property
+    def completes_canaries(self) -> bool:
+        """Whether ingressctl's webhook adds the fields that KServe's CRD requires of a canary."""
+        return self.shares_admission or self.drives_revisions
+
     def has(self, feature: Feature) -> bool:
         """Return whether the writer of a feature's part has that feature."""
         return not self.lacking or feature not in self.lacking

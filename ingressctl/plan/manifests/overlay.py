@@ -10,7 +10,8 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from datetime import datetime
 from typing import Any
 
-from ingressctl.api.formats.mappings import list_items, omit_keys
+from ingressctl.api.admission import canary_fields
+from ingressctl.api.formats.mappings import list_items, omit_keys, select_keys
 from ingressctl.api.knative import config_mistakes
 from ingressctl.api.kserve import route_labels
 from ingressctl.api.kserve.config import configmaps
@@ -67,6 +68,18 @@ class InputObject(Record):
     before: Raw | None
     manifest: Raw | None = None
     """The object as it is written, if `obj` is its merge with an object from a cluster."""
+
+    @property
+    def has_incomplete_canary(self) -> bool:
+        """Whether the cluster may reject the manifest even if the merge would change nothing."""
+        return self.manifest is not None and bool(canary_fields.list_missing(self.manifest))
+
+    def build_request(self) -> Raw:
+        """Return the object that applying the manifest sends to the webhooks."""
+        if self.before is None or self.manifest is None:
+            return self.obj
+        merge = three_way_merge.ThreeWayMerge(self.before, self.manifest, is_request=True)
+        return {**self.obj, **select_keys(merge.run(), "spec")}
 
 
 class BaseSimulation(Record):
@@ -143,7 +156,9 @@ class Overlay(Record):
 
     def revert(self) -> Overlay:
         """Return the overlay whose inputs are the base's own versions of these inputs."""
-        inputs = (replace(item, obj=item.before) for item in self.inputs if item.before)
+        inputs = (
+            replace(item, obj=item.before, manifest=None) for item in self.inputs if item.before
+        )
         reverted = replace(self, deleted=frozenset(), duplicates=(), base_platform={})
         return reverted.with_inputs(inputs)
 

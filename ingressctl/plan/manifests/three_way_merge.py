@@ -55,14 +55,20 @@ def is_needed(live: Raw, manifest: Raw) -> bool:
 
 
 class ThreeWayMerge:
-    """The merge of a manifest, the stored object, and the fields that were last applied."""
+    """The merge of a manifest, the stored object, and the fields that were last applied.
 
-    def __init__(self, live: Raw, manifest: Raw) -> None:
+    An apply replaces a whole list, and so removes the defaults in it. The result has them again,
+    unless it is the request that the webhooks receive.
+    """
+
+    def __init__(self, live: Raw, manifest: Raw, *, is_request: bool = False) -> None:
         self._live, self._manifest = live, manifest
         self._owners = FieldOwners(live)
         self.last = last_applied.find(live, manifest, self._owners)
         self._others = [item for item in self._owners.managers if item not in self.last.managers]
         self._is_server_side = self.last.method is Method.SERVER_SIDE
+        # Helm 3 sends only the lists that differ from its previous manifest.
+        self._sends_lists = is_request and self.last.method is not Method.HELM
         self._defaults = _DEFAULTS.get(kind_of(live), {})
         self._crd_defaults = crd_defaults.BY_GROUP.get(ref_of(live).group)
         self._list_keys = _STRATEGIC_KEYS.get(kind_of(live), {})
@@ -118,7 +124,7 @@ class ThreeWayMerge:
         self, name: str, new: Any, live: Any, applied: Any, foreign: Any
     ) -> bool:
         """Return whether a value that is replaced whole will be stored as it is now."""
-        if not _is_subset(new, live):
+        if self._sends_lists or not _is_subset(new, live):
             return False
         is_untouched = self.last.method is Method.CLIENT_SIDE and new == applied and foreign is None
         if is_untouched and self._owners.managers:

@@ -172,7 +172,7 @@ def _has_external_webhook(obj: Raw, settings: Settings) -> bool:
 def review_updates(overlaid: Overlay, settings: Settings) -> Iterator[Finding]:
     """Yield what the webhook would report about the inputs that change an existing object."""
     for item in overlaid.inputs:
-        if item.before is not None and item.before != item.obj:
+        if item.before is not None and (item.before != item.obj or item.has_incomplete_canary):
             result = _review(item, overlaid.snapshot, settings)
             yield from (*result.rejections, *result.warnings)
 
@@ -185,7 +185,8 @@ def readmit(items: Iterable[InputObject], snapshot: Snapshot, settings: Settings
 
 
 def _review(item: InputObject, snapshot: Snapshot, settings: Settings) -> ReviewResult:
-    return admission_review.review(item.obj, old=item.before, snapshot=snapshot, settings=settings)
+    obj = item.build_request() if item.has_incomplete_canary else item.obj
+    return admission_review.review(obj, old=item.before, snapshot=snapshot, settings=settings)
 
 
 def _may_change_defaults(overlaid: Overlay) -> bool:

@@ -6,7 +6,7 @@ changes do not fire. Any other object is validated as a create.
 
 from collections.abc import Iterable, Mapping
 
-from ingressctl.api.admission import FieldError, size
+from ingressctl.api.admission import FieldError, canary_fields, size
 from ingressctl.api.records import Record
 from ingressctl.api.refs import Kind, Raw, Ref, ref_of, uid_of
 from ingressctl.api.schemas import shapes
@@ -70,6 +70,8 @@ def review(
         return ReviewResult(obj, exceeded)
     if old is not None and old is not obj and size.find_errors(old):
         old = {**old, "spec": {}}  # defaulting it for a comparison would be unbounded work
+    if settings.controller.completes_canaries:
+        obj = canary_fields.complete(obj)
     admitted = rules[ref.group_kind](obj, old=old, snapshot=snapshot, settings=settings)
     if admitted is None:
         return ReviewResult(obj)

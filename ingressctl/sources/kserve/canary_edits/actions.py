@@ -1,5 +1,6 @@
 """Choose between editing `spec.canary` and `canaryTrafficPercent`."""
 
+from ingressctl.api.admission import canary_fields
 from ingressctl.api.annotations.keys import ABORTED_GENERATION
 from ingressctl.api.kserve import rollouts
 from ingressctl.api.kserve.config import configmaps
@@ -49,6 +50,8 @@ def _edit(obj: Raw, request: Request, service: InferenceService, reader: Reader)
     controller = reader.settings.controller
     if service.canaries and controller.has(Feature.CANARY_FIELDS):
         edit = standard_mode.apply(obj, service, request, reader)
+        if edit.obj["spec"] != obj["spec"]:
+            edit = replace(edit, obj=canary_fields.complete(edit.obj))
         return edit if controller.has(Feature.CANARY_WEIGHTS) else _limit(edit, request, reader)
     try:
         mode = deployment_modes.resolve(service, configuration.load(reader), reader)

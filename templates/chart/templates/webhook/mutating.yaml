@@ -2,7 +2,7 @@
 {{- $isBeside := eq .Values.beside "kserve" }}
 {{- $holdsTraffic := and $isBeside .Values.knative.enabled }}
 {{- $holdsHosts := and (include "ingressctl.gatewayResource.has" (list . "istio")) (not .Values.gatewayResource.hosts) .Values.massChangeGuard.enabled }}
-{{- if and $isEnabled (or (not $isBeside) $holdsTraffic $holdsHosts .Values.knativeServing.enabled) }}
+{{- if $isEnabled }}
 apiVersion: admissionregistration.k8s.io/v1
 kind: MutatingWebhookConfiguration
 metadata:
@@ -17,6 +17,18 @@ webhooks:
 {{- if has "rollouts" .Values.write }}
 {{ include "ingressctl.webhook.plans" (dict "root" . "name" "rollouts" "path" "/mutate-rollouts" "required" true) }}
 {{ include "ingressctl.webhook.pins" (dict "root" . "name" "redundant-pins" "isRedundant" true) }}
+{{- end }}
+{{- if $isBeside }}
+# Adds the fields that KServe's CRD requires of a canary. From 0.21, KServe's own webhook leaves
+# them out of most updates.
+{{ include "ingressctl.webhook.entry" (dict "root" . "name" "canary-fields" "path" "/mutate-canaries" "optional" true) }}
+  rules:
+  - {apiGroups: [serving.kserve.io], apiVersions: [v1beta1], resources: [inferenceservices], operations: [CREATE, UPDATE]}
+  matchConditions:
+  - name: has-canary
+    expression: has(object.spec) && has(object.spec.canary)
+  - name: has-new-spec
+    expression: oldObject == null || !has(oldObject.spec) || object.spec != oldObject.spec
 {{- end }}
 {{- if $holdsTraffic }}
 # Keeps the traffic off an abandoned canary while KServe's next revision starts. Without a replica,

@@ -26,6 +26,7 @@ class _UserInfo(msgspec.Struct):
 
 class _Options(msgspec.Struct, rename="camel"):
     field_manager: str = ""
+    field_validation: str = ""
 
 
 class _Request(msgspec.Struct, rename="camel"):
@@ -72,6 +73,8 @@ class AdmissionRequest(Record):
     dry_run: bool
     user: str = ""
     is_deployer: bool = False
+    is_strict: bool = False
+    """Whether the client asks for unknown fields to be rejected, as kubectl does."""
 
 
 class AdmissionResponse(Record):
@@ -99,9 +102,15 @@ def decode_request(body: bytes) -> tuple[str, AdmissionRequest | None]:
     old = None
     if request.operation == "UPDATE":
         old = _complete_object(request.old_object, "oldObject", request.namespace)
-    user = request.user_info.username
-    is_deployer = deployers.is_deployer((request.options or _Options()).field_manager, user)
-    return request.uid, AdmissionRequest(obj, old, bool(request.dry_run), user, is_deployer)
+    user, options = request.user_info.username, request.options or _Options()
+    return request.uid, AdmissionRequest(
+        obj,
+        old,
+        bool(request.dry_run),
+        user,
+        is_deployer=deployers.is_deployer(options.field_manager, user),
+        is_strict=options.field_validation == "Strict",
+    )
 
 
 def _complete_object(obj: Any, field: str, namespace: str) -> Raw:

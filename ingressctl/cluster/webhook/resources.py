@@ -20,7 +20,7 @@ from ingressctl.core.provider import Provider
 from ingressctl.core.results.outcome import Event, Finding
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.interface import Source
-from ingressctl.reconcile.admission import admission_review, decisions, registration
+from ingressctl.reconcile.admission import admission_review, decisions, field_typos, registration
 from ingressctl.reconcile.guard import gateway_hosts
 from ingressctl.reconcile.resources import cache_filter
 
@@ -69,8 +69,11 @@ class ResourceWebhooks:
             warning = f"not validated, because {self._config} is invalid; run ingressctl check"
             return AdmissionResponse(warnings=(warning,))
         reader = await self._read_references(request)
+        typos = field_typos.find_new(obj, old, reader.settings)
+        if typos and request.is_strict:
+            return _to_response(decisions.Decision(typos))
         decision = decisions.review_object(obj, old, reader, is_deployer=request.is_deployer)
-        return self._respond(request, decision)
+        return self._respond(request, replace(decision, warnings=(*typos, *decision.warnings)))
 
     async def mutate_canaries(self, request: AdmissionRequest) -> AdmissionResponse:
         """Add the fields without which KServe's CRD rejects a canary."""

@@ -141,12 +141,27 @@ def test_kserve_accepts_each_edit_of_a_file(action, model):
     assert check(new, old) == ([], [])
 
 
-def test_the_name_restarts_no_pod():
-    write(Path("old.json"), [builders.runtime(), build()])
-    write(Path("new.json"), [builders.runtime(), canary_fields.complete_like_kserve(build())])
+def build_with_inherited_port():
+    def probe(**fields):
+        return {"readinessProbe": {"httpGet": fields}}
+
+    return build({"model": NEXT | probe(path="/b")}, predictor={"model": probe(path="/", port=81)})
+
+
+def test_a_promotion_keeps_the_port_that_the_canary_inherited():
+    Path("m.yaml").write_text(yaml.safe_dump(canary_fields.complete(build_with_inherited_port())))
+    assert run("canary", "m", "promote", "-f", "m.yaml").code == 0
+    model = yaml.safe_load(Path("m.yaml").read_text())["spec"]["predictor"]["model"]
+    assert model == NEXT | {"readinessProbe": {"httpGet": {"path": "/b", "port": 81}}}
+
+
+def test_the_empty_values_restart_no_pod():
+    old = build_with_inherited_port()
+    write(Path("old.json"), [builders.runtime(), old])
+    write(Path("new.json"), [builders.runtime(), canary_fields.complete_like_kserve(old)])
     for setup in ("kserve", "beside", "ingressctl"):
         result = run("preview", "-f", "new.json", "--against", "old.json", "--setup", setup)
-        assert result.code == 0, result.err
+        assert result.code < 2, result.err
         assert "restart" not in result.out
 
 

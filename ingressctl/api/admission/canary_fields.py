@@ -53,6 +53,15 @@ def complete_like_kserve(obj: Raw) -> Raw:
     return {**obj, "spec": {**obj["spec"], "canary": canaries}}
 
 
+def drop_empty_ports(predictor: Raw) -> Raw:
+    """Return a canary's predictor without the port 0 in its probes, since it inherits that port."""
+    copied: Raw = defaulting.copy_json(dict(predictor))
+    for _, parent, key, _ in _iter_required("", copied):
+        if key == "port" and get_mapping(parent).get(key) == 0:
+            del parent[key]
+    return copied
+
+
 def review(
     new: Raw, old: Raw | None, default: Callable[[Raw], Raw]
 ) -> tuple[tuple[FieldError, ...], tuple[FieldError, ...]]:

@@ -2,6 +2,7 @@
 
 from collections.abc import Collection, Iterator, Mapping
 
+from ingressctl.api.admission import canary_fields
 from ingressctl.api.formats.mappings import omit_keys
 from ingressctl.api.kserve import rollouts
 from ingressctl.api.kserve.config.configmaps import NAME, ConfigError
@@ -202,7 +203,7 @@ def _merge_predictors(stable: Raw, canary: Raw) -> Raw:
     for key in ("model", *FRAMEWORKS):
         if patch.get(key):  # admission accepts a container name only on a canary
             patch[key] = omit_keys(patch[key], "name")
-    return strategic_merge.overlay(base, patch)
+    return strategic_merge.overlay(base, canary_fields.drop_empty_ports(patch))
 
 
 def _drop_replaced_fields(stable: Raw, canary: Raw) -> Raw:

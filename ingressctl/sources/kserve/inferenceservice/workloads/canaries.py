@@ -6,6 +6,7 @@ A canary inherits the stable predictor's spec, overridden by its own non-empty f
 from collections.abc import Iterable
 from typing import Any
 
+from ingressctl.api.admission import canary_fields
 from ingressctl.api.formats.mappings import get_mapping, get_text, list_items, omit_keys
 from ingressctl.api.kserve import rollouts
 from ingressctl.api.kserve.inferenceservices import Canary, InferenceService
@@ -59,7 +60,7 @@ def _inherit(base: Raw, overrides: Raw, reader: Reader) -> Raw:
         kept["model"] = strategic_merge.drop_replaced_probe_handlers(kept["model"], model)
     if model and kept.get("model") and reader.is_enabled(Switch.SELECT_CANARY_RUNTIME):
         kept["model"] = strategic_merge.drop_replaced_storage(kept["model"], model)
-    return strategic_merge.overlay(kept, overrides)
+    return strategic_merge.overlay(kept, canary_fields.drop_empty_ports(overrides))
 
 
 def drop_agent(predictor: Raw) -> dict[str, Any]:

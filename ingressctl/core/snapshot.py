@@ -495,6 +495,13 @@ class Reader:
         reader._derivations = {}
         return reader
 
+    def without_switches(self, switches: Container[str]) -> Reader:
+        """Return a reader that shares this reader's lookups, and has these switches off."""
+        reader, is_enabled = self._fork(), self.is_enabled
+        reader.lookups, reader._memo = self.lookups, self._memo
+        reader.is_enabled = lambda switch: switch not in switches and is_enabled(switch)
+        return reader
+
     def _fork(self) -> Reader:
         """Return a reader of the same objects with no recorded lookups."""
         reader = Reader(

@@ -12,6 +12,7 @@ from ingressctl.finding_codes.kserve import *
 from ingressctl.finding_codes.kserve_releases import *
 from ingressctl.finding_codes.llm_services import *
 from ingressctl.finding_codes.mesh import *
+from ingressctl.finding_codes.model_pods import *
 from ingressctl.finding_codes.models import *
 from ingressctl.finding_codes.moves import *
 from ingressctl.finding_codes.probes import *

@@ -77,6 +77,7 @@ _ADVICE = (
     codes.PLAN_REACHES_PODS,
     codes.RELEASE_REJECTS_UPDATES,
     codes.CANARY_BLOCKS_UPDATES,
+    codes.STORED_SPEC_REJECTED,
 )
 """Requests work, but a timeout, a scheme or another setting deserves a review."""
 

@@ -64,7 +64,8 @@ configuration:
       limits: {cpu: "1", memory: 1Gi}
   # KServe's images that the pod webhook injects.
   images:
-    # -- Image of the init container that downloads a storageUri.
+    # -- Image of the init container that downloads a storageUri. From v0.22, it refuses http(s)
+    # models on private addresses.
     storageInitializer: docker.io/kserve/storage-initializer:v0.21.0
     # -- Image of the sidecar for loggers and batchers.
     agent: docker.io/kserve/agent:v0.21.0

@@ -31,10 +31,13 @@ ROUTING: frozenset[Kind] = frozenset(
     }
 )
 
+RECORDED_RELEASE = "0.20"
+"""The cases were recorded before KServe adopted any switch."""
+
 
 def settings_of(run: CaseRun) -> Settings:
     absent = frozenset(_crd_kind(name) for name in run.case.get("absent_crds") or ())
-    return Settings(compat=Compat.parse(run.compat), absent=absent)
+    return Settings(compat=Compat.parse(run.compat), absent=absent, kserve_release=RECORDED_RELEASE)
 
 
 def _crd_kind(name: str) -> Kind:

@@ -132,7 +132,13 @@ def _list_presets(checkout: Checkout) -> Iterator[tuple[str, Mapping[str, Any]]]
 
 def _reduce_pod(spec: Mapping[str, Any]) -> dict[str, Any]:
     containers = list_items(spec, "containers")
-    return {"containers": [_select(container, "name", "ports") for container in containers]}
+    return {"containers": list(map(_reduce_container, containers))}
+
+
+def _reduce_container(container: Mapping[str, Any]) -> dict[str, Any]:
+    """Keep the ports, including the one that the default readiness probe reads from `args`."""
+    args = [arg for arg in container.get("args", ()) if arg.startswith("--http_port=")]
+    return _select(container, "name", "ports") | ({"args": args} if args else {})
 
 
 def _select(values: Mapping[str, Any], *names: str) -> dict[str, Any]:

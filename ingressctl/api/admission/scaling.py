@@ -2,10 +2,10 @@
 
 from collections.abc import Iterator
 
-from ingressctl.api.admission import modes
+from ingressctl.api.admission import implementations, modes, scaling_metrics
 from ingressctl.api.kserve.inferenceservices import MODE_ANNOTATION
 from ingressctl.api.kserve.models.inferenceservices import Component, InferenceService
-from ingressctl.api.kserve.releases import NO_FEATURES, Features
+from ingressctl.api.kserve.releases import NO_FEATURES, Feature, Features
 from ingressctl.api.refusals import Differs, FieldError
 from ingressctl.api.switches import Switch
 
@@ -27,6 +27,37 @@ def validate_autoscaler_class(service: InferenceService) -> Iterator[FieldError]
             f"metadata.annotations[{CLASS_ANNOTATION}]",
             f"use one of {', '.join(_CLASSES)}",
         )
+
+
+def validate_keda_is_used(service: InferenceService) -> Iterator[FieldError]:
+    """Reject the class keda, in any mode, unless a component has autoScaling."""
+    service_class = (service.metadata.annotations or {}).get(CLASS_ANNOTATION)
+    if service_class == "keda" and not _has_auto_scaling(service):
+        yield FieldError(
+            'autoscalerClass "keda" requires at least one component (predictor, transformer, or '
+            "explainer) to have an autoScaling spec",
+            f"metadata.annotations[{CLASS_ANNOTATION}]",
+            "add autoScaling.metrics in Standard mode, or remove the annotation",
+        )
+
+
+def _has_auto_scaling(service: InferenceService) -> bool:
+    components = implementations.list_components(service)
+    return any(component.autoScaling is not None for _, component in components)
+
+
+def validate_metric_entries(
+    service: InferenceService, component: Component, path: str, lacking: Features
+) -> Iterator[FieldError]:
+    """Validate autoScaling.metrics, if the service's annotations name its autoscaler."""
+    annotations = service.metadata.annotations or {}
+    if annotations.get(MODE_ANNOTATION) == modes.spell("Standard", lacking):
+        autoscaler = annotations.get(CLASS_ANNOTATION)
+    else:
+        autoscaler = "hpa" if annotations.get(KNATIVE_CLASS_ANNOTATION) == KNATIVE_HPA else None
+    if autoscaler in ("hpa", "keda"):
+        is_keda = autoscaler == "keda"
+        yield from scaling_metrics.validate(component, path, is_keda=is_keda, lacking=lacking)
 
 
 def validate_concurrency_and_replicas(component: Component, path: str) -> Iterator[FieldError]:
@@ -71,20 +102,36 @@ def validate_metrics(
                 "set the metric in autoScaling.metrics",
             )
         elif not (component.autoScaling or {}).get("metrics"):
-            yield from _validate_effective_autoscaler(component, path, autoscaler, differs)
+            may_be_fixed = component.autoScaling is None and _allows_fixed_keda(service, lacking)
+            yield from _validate_effective_autoscaler(
+                component, path, autoscaler, differs, may_be_fixed=may_be_fixed
+            )
     elif annotations.get(KNATIVE_CLASS_ANNOTATION) == KNATIVE_HPA:
         yield from _validate_hpa(component, path)
     else:
         yield from _validate_kpa(component, path)
 
 
+def _allows_fixed_keda(service: InferenceService, lacking: Features) -> bool:
+    """Return whether a KEDA component may do without autoScaling, and so have fixed replicas."""
+    is_decided_by_kserve = Feature.UNUSED_KEDA_CLASS in lacking
+    return Feature.FIXED_KEDA_REPLICAS not in lacking and (
+        is_decided_by_kserve or _has_auto_scaling(service)
+    )
+
+
 def _validate_effective_autoscaler(
-    component: Component, path: str, service_class: str | None, differs: Differs
+    component: Component,
+    path: str,
+    service_class: str | None,
+    differs: Differs,
+    *,
+    may_be_fixed: bool,
 ) -> Iterator[FieldError]:
     """Reject settings that KServe accepts but that no autoscaler can act on."""
     effective_class = (component.annotations or {}).get(CLASS_ANNOTATION, service_class or "hpa")
     metric = component.scaleMetric
-    if effective_class == "keda" and differs(Switch.REQUIRE_KEDA_METRICS):
+    if effective_class == "keda" and not may_be_fixed and differs(Switch.REQUIRE_KEDA_METRICS):
         yield FieldError(
             "KEDA cannot scale without metrics",
             f"{path}.autoScaling",

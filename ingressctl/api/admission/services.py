@@ -11,6 +11,7 @@ from ingressctl.api.admission import (
     names,
     scaling,
     storage,
+    tracing,
 )
 from ingressctl.api.kserve.models.inferenceservices import Component, InferenceService, Predictor
 from ingressctl.api.kserve.releases import NO_FEATURES, Feature, Features
@@ -28,9 +29,12 @@ def validate(
     differs: Differs,
     peers: Iterable[Raw],
     lacking: Features = NO_FEATURES,
+    is_stored: bool = False,
 ) -> Iterator[FieldError]:
-    """Yield every validation error of the service, in KServe's order."""
+    """Yield every validation error of the service. `is_stored` skips the later rules."""
     yield from names.validate_service_name(service)
+    if not is_stored:
+        yield from _apply_later_rules(service, lacking)
     if differs(Switch.VALIDATE_PREDICTOR_NAMES):
         yield from names.validate_predictor_name(service.spec.predictor, "spec.predictor")
         derived = names.list_derived_names(service, _resolve_mode(service, config))
@@ -48,6 +52,19 @@ def validate(
     yield from _validate_traffic_percents(service, config, differs)
     if Feature.CANARY_FIELDS not in lacking:
         yield from canaries.validate(service, differs=differs)
+
+
+def _apply_later_rules(service: InferenceService, lacking: Features) -> Iterator[FieldError]:
+    """Apply the rules that only refuse a request, because services that break them are running."""
+    if service.spec.tracing is not None and Feature.TRACING_CHECK not in lacking:
+        yield from tracing.validate(service.spec.tracing)
+    if Feature.UNUSED_KEDA_CLASS in lacking:
+        yield from scaling.validate_keda_is_used(service)
+    for name, component in implementations.list_components(service):
+        if Feature.INTERNAL_STORAGE in lacking:
+            yield from storage.validate_hosts(component, f"spec.{name}")
+        if component.autoScaling:
+            yield from scaling.validate_metric_entries(service, component, f"spec.{name}", lacking)
 
 
 def _validate_no_container_name(predictor: Predictor) -> Iterator[FieldError]:

@@ -1,9 +1,9 @@
-"""Validation of storageUris and their mount paths."""
+"""Validation of storage URIs and their mount paths."""
 
 import posixpath
 from collections.abc import Iterator, Sequence
 
-from ingressctl.api.admission import implementations
+from ingressctl.api.admission import implementations, storage_hosts
 from ingressctl.api.kserve.models.inferenceservices import (
     Component,
     Explainer,
@@ -27,6 +27,17 @@ def validate(component: Component, path: str) -> Iterator[FieldError]:
     for index, uri in enumerate(uris):
         yield from _validate_uri(uri, f"{field_path}[{index}]")
     yield from _validate_mount_paths(uris, field_path)
+
+
+def validate_hosts(component: Component, path: str) -> Iterator[FieldError]:
+    """Reject the storage URIs that KServe refuses since 0.22."""
+    is_model = isinstance(component, Predictor) and component.model is not None
+    uris = {f"{path}{'.model' if is_model else ''}.storageUri": _get_single_uri(component) or ""}
+    for index, entry in enumerate(component.storageUris or ()):
+        uris[f"{path}.storageUris[{index}].uri"] = entry.uri
+    for field, uri in uris.items():
+        if refusal := storage_hosts.find_refusal(uri):
+            yield FieldError(refusal, field, storage_hosts.REMEDY)
 
 
 def _get_single_uri(component: Component) -> str | None:

@@ -6,7 +6,7 @@ come first and suppress the other rules. Invalid input never raises.
 
 import functools
 import itertools
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping
 
 from ingressctl.api.admission import runtimes, schema, services, updates
 from ingressctl.api.formats.mappings import get_mapping
@@ -31,18 +31,23 @@ def validate(
     differs: Differs,
     peers: Iterable[Raw] = (),
     lacking: Features = NO_FEATURES,
+    is_stored: bool = False,
 ) -> tuple[FieldError, ...]:
     """Return the reasons to reject `new`. Kinds without rules are always accepted.
 
     `old` is the stored object on update, and `config` is the data of inferenceservice-config.
     `peers` holds the existing runtimes or InferenceGraphs in any order, and is only read when a
     rule needs it. `lacking` are the features that the release of KServe does not have.
+    `is_stored` skips the rules that a running InferenceService may predate.
     """
     if operation == "delete":
         return ()
     kind = new.get("kind")
     if kind == "InferenceService":
-        return _validate_service(new, old, config, differs, peers, lacking)
+        check = functools.partial(
+            services.validate, config=config, differs=differs, lacking=lacking, is_stored=is_stored
+        )
+        return _validate_service(new, old, check, peers, lacking)
     if kind == "InferenceGraph":
         return _validate_graph(new, old, operation, config, differs, peers)
     if isinstance(kind, str) and kind in RUNTIME_KINDS:
@@ -54,8 +59,7 @@ def validate(
 def _validate_service(
     new: Raw,
     old: Raw | None,
-    config: Mapping[str, str],
-    differs: Differs,
+    check: Callable[..., Iterable[FieldError]],
     peers: Iterable[Raw],
     lacking: Features,
 ) -> tuple[FieldError, ...]:
@@ -65,7 +69,6 @@ def _validate_service(
     if service is None:
         return errors
     stored = schema.parse(InferenceService, old)[0] if old is not None else None
-    check = functools.partial(services.validate, config=config, differs=differs, lacking=lacking)
     if stored is None:
         return take_errors(check(service, peers=peers))
     peers, old_peers = itertools.tee(peers)

@@ -315,6 +315,7 @@ INTERNAL_KEYS = frozenset(
         "rollout-stamp",
         "route-ready",
         "route-status",
+        "kept-templates",
         "router-update",
         "scale-reason",
         "served-specs",

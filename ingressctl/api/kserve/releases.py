@@ -68,6 +68,53 @@ class Feature(Enum):
         "adding `model.name` to a canary",
         "an update is rejected unless the canary's model has a name",
     )
+    TRACING = "workloads", "applying `spec.tracing` to the pods", "the pods export no traces"
+    REPLACED_ARGUMENTS = (
+        "workloads",
+        "replacing a runtime's argument with the service's",
+        "the server gets both, the runtime's first",
+    )
+    KEDA_TARGET_TYPES = (
+        "workloads",
+        "the target type of an External metric or a PodMetric",
+        "`target.value` is required, and counts as an average per pod",
+    )
+    SERVER_SETTINGS = (
+        "workloads",
+        "`modelVolumeSource`, and the server's credentials for the download",
+        "the storage initializer gets an emptyDir, and neither `HF_TOKEN` nor an AWS identity",
+    )
+    INTERNAL_STORAGE = (
+        "workloads",
+        "an http(s) `storageUri` in the cluster or on a private address",
+        "the service is rejected, and a stored one is no longer updated",
+    )
+    TRACING_CHECK = "workloads", "validating `spec.tracing`", _NO_FIELD
+    FIXED_KEDA_REPLICAS = (
+        "workloads",
+        "fixed replicas for a KEDA component without `autoScaling`",
+        "every reconcile fails",
+    )
+    UNUSED_KEDA_CLASS = (
+        "workloads",
+        "accepting the class `keda` without any `autoScaling`",
+        "the service is rejected, even in Knative mode",
+    )
+    DECLARED_PROBE_PORT = (
+        "workloads",
+        "a default readiness probe for the declared port",
+        "the probe goes to the port in `--http_port`",
+    )
+    LAST_PORT_ARGUMENT = (
+        "workloads",
+        "overriding a runtime's `--http_port`",
+        "the default readiness probe goes to the runtime's port, so the pod is never ready",
+    )
+    LENIENT_METRICS = (
+        "workloads",
+        "accepting incomplete `autoScaling.metrics`",
+        "a metric needs its type, and the target field of that type",
+    )
     CANARY_WEIGHTS = "routes", "a traffic share for `spec.canary`", "a canary gets no traffic"
     READY_CANARY_REPLICAS = (
         "workloads",
@@ -231,7 +278,18 @@ class _Row(Record):
 
 
 _ROWS = (
-    _Row("0.13", "v0.13.1", adds=(Feature.ROUTE_LENGTH_COMPARISON,)),
+    _Row(
+        "0.13",
+        "v0.13.1",
+        adds=(
+            Feature.ROUTE_LENGTH_COMPARISON,
+            Feature.INTERNAL_STORAGE,
+            Feature.UNUSED_KEDA_CLASS,
+            Feature.DECLARED_PROBE_PORT,
+            Feature.LAST_PORT_ARGUMENT,
+            Feature.LENIENT_METRICS,
+        ),
+    ),
     _Row(
         "0.14",
         "v0.14.1",
@@ -255,6 +313,7 @@ _ROWS = (
             Feature.HEADLESS_SERVICES,
             Feature.GRAPH_KIND_LABEL,
         ),
+        drops=(Feature.LENIENT_METRICS,),
     ),
     _Row("0.15.1", "v0.15.2", adds=(Feature.KNATIVE_STOP, Feature.RECORDED_MODE)),
     _Row(
@@ -313,8 +372,15 @@ _ROWS = (
             Feature.HEADLESS_TARGET_PORT,
             Feature.ROUTE_LENGTH_COMPARISON,
             Feature.KEPT_WORKERS,
+            Feature.TRACING_CHECK,
+            Feature.FIXED_KEDA_REPLICAS,
         ),
-        drops=(Feature.CANARY_MODEL_NAME,),
+        drops=(
+            Feature.CANARY_MODEL_NAME,
+            Feature.UNUSED_KEDA_CLASS,
+            Feature.DECLARED_PROBE_PORT,
+            Feature.LAST_PORT_ARGUMENT,
+        ),
     ),
     _Row(
         "0.22",
@@ -326,8 +392,13 @@ _ROWS = (
             Feature.CLEAN_MODEL_PATH,
             Feature.MEDIA_RULES,
             Feature.GROUP_POOL_V1,
+            Feature.TRACING,
+            Feature.REPLACED_ARGUMENTS,
+            Feature.KEDA_TARGET_TYPES,
+            Feature.SERVER_SETTINGS,
+            Feature.LAST_PORT_ARGUMENT,
         ),
-        drops=(Feature.PARTIAL_ROUTE_COMPARISON,),
+        drops=(Feature.PARTIAL_ROUTE_COMPARISON, Feature.INTERNAL_STORAGE),
     ),
 )
 

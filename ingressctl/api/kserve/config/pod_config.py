@@ -56,6 +56,7 @@ class StorageInitializerConfig(ContainerConfig):
     cpuModelcar: Quantity = "10m"
     memoryModelcar: Quantity = "15Mi"
     uidModelcar: StrictInt | None = None
+    modelVolumeSource: dict[StrictStr, Any] | None = None
 
 
 class AgentConfig(ContainerConfig):

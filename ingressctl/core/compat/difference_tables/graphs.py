@@ -263,6 +263,13 @@ DIFFERENCES = (
         "An apply that changes nothing must not restart pods.",
     ),
     Difference(
+        (Switch.GRAPH_SERVICE_ANNOTATIONS,),
+        "In Knative mode, a graph's annotations reach only the template of its Knative Service.",
+        "They are also set on the Knative Service, from which they reach its routes.",
+        "Tools such as external-dns read them from the routes.",
+        adopted="0.22",
+    ),
+    Difference(
         (Switch.GRAPH_VALIDATE_NAME,),
         "Graph names that are too long for the app label are accepted.",
         "Graph names over 58 characters are rejected at admission.",

@@ -181,10 +181,26 @@ DIFFERENCES = (
     ),
     Difference(
         (Switch.REQUIRE_KEDA_METRICS,),
-        "A KEDA-scaled service without metrics is accepted and then fails every reconcile.",
+        "An autoScaling without metrics is accepted under KEDA, and then fails every reconcile. "
+        "Before 0.21, so is a service without autoScaling.",
         "KEDA scaling without metrics is rejected at admission. An existing service runs with "
         "fixed replicas.",
         "The user sees the error immediately.",
+    ),
+    Difference(
+        (Switch.KEDA_TARGET_TYPE,),
+        "The target of an External metric or a PodMetric is an average per pod, whatever its type.",
+        "The type of the target becomes the trigger's metricType, and selects value or "
+        "averageValue.",
+        "The service scales as specified.",
+        adopted="0.22",
+    ),
+    Difference(
+        (Switch.REPLACE_RUNTIME_ARGUMENTS,),
+        "A flag that both the runtime and the service set is passed twice.",
+        "The service's flag replaces the runtime's.",
+        "Model servers reject duplicate arguments, or use the first one.",
+        adopted="0.22",
     ),
     Difference(
         (Switch.KEEP_EXPLAINER_PORT,),
@@ -200,9 +216,10 @@ DIFFERENCES = (
     ),
     Difference(
         (Switch.FIXED_KEDA_CANARY_REPLICAS,),
-        "A canary of a KEDA-scaled service fails the whole reconcile.",
-        "A canary of a KEDA-scaled service that inherits no metrics has fixed replicas.",
+        "Under KEDA, a canary, a graph or a component without autoScaling fails the reconcile.",
+        "Under KEDA, a canary, a graph or a component without autoScaling has fixed replicas.",
         "A canary must not take the service down.",
+        adopted="0.21",
     ),
     Difference(
         (Switch.MOUNT_CANARY_STORAGE_URIS,),
@@ -215,8 +232,9 @@ DIFFERENCES = (
     Difference(
         (Switch.PRUNE_CANARY_AUTOSCALERS,),
         "The autoscaler of a removed canary is left behind.",
-        "The autoscaler of a removed canary is deleted.",
+        "The autoscaler of a removed canary is deleted. Collectors get their component's labels.",
         "Unused objects should not accumulate.",
+        adopted="0.21",
     ),
     Difference(
         (Switch.VALIDATE_STORAGE_CONTAINER,),

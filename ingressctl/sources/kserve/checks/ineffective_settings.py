@@ -11,7 +11,6 @@ from ingressctl.api.kserve.inferenceservices import (
 )
 from ingressctl.api.refs import format_annotation_path
 from ingressctl.core.results.outcome import Finding
-from ingressctl.core.source.checks import get_spec
 from ingressctl.finding_codes import codes
 from ingressctl.sources.kserve.checks.context import KServeContext
 
@@ -64,14 +63,6 @@ def _check_workload_settings(service: InferenceService) -> Iterator[Finding]:
     for key, field in _REPLACED_ANNOTATIONS.items():
         if key in service.annotations:
             yield _report(service, key, "ingressctl does not read it", f"set {field} instead")
-    if get_spec(service.raw).get("tracing"):
-        yield Finding.of(
-            codes.WORKLOAD_SETTING_HAS_NO_EFFECT,
-            service.ref,
-            path="spec.tracing",
-            text="KServe applies spec.tracing to the pods, but ingressctl does not",
-            remedy="set the OTEL_* variables in the env of the model's container",
-        )
 
 
 def _check_tag_routing(service: InferenceService) -> Iterator[Finding]:

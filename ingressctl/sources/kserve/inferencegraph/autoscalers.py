@@ -23,7 +23,7 @@ def build_autoscaler(scope: GraphScope) -> tuple[Ref, Raw] | None:
 
     In KServe-compatible mode, an existing HPA keeps being updated even after the class changes.
     """
-    autoscaler_class = scope.graph.annotations.get(CLASS_ANNOTATION, "hpa")
+    autoscaler_class = scope.autoscaler_class
     if autoscaler_class not in CLASSES:
         raise UnknownAutoscalerClassError(f"unknown autoscaler class type: {autoscaler_class}")
     if autoscaler_class == "keda":
@@ -37,7 +37,7 @@ def build_autoscaler(scope: GraphScope) -> tuple[Ref, Raw] | None:
 
 def check_triggers(scope: GraphScope) -> tuple[ReconcileFailure, ...]:
     """Return the API server's error for a ScaledObject that would have no triggers."""
-    if scope.graph.annotations.get(CLASS_ANNOTATION) != "keda" or _build_triggers(scope):
+    if scope.autoscaler_class != "keda" or _build_triggers(scope):
         return ()
     text = f'ScaledObject.keda.sh "{scope.graph.name}" is invalid: spec.triggers: Required value'
     return (ReconcileFailure(text, "components", remedy=f"set {CLASS_ANNOTATION} to hpa"),)

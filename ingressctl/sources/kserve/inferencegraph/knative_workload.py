@@ -2,7 +2,8 @@
 
 from typing import Any
 
-from ingressctl.api.formats.mappings import omit_keys
+from ingressctl.api import deployer_metadata
+from ingressctl.api.formats.mappings import omit_keys, select_keys
 from ingressctl.api.kserve.config.configmaps import ConfigError
 from ingressctl.api.kserve.inferenceservices import CLUSTER_LOCAL, KNATIVE_VISIBILITY
 from ingressctl.api.kserve.releases import Feature
@@ -10,7 +11,12 @@ from ingressctl.api.refs import Raw
 from ingressctl.api.switches import Switch
 from ingressctl.core.kinds import KNATIVE_SERVICE
 from ingressctl.core.routing import knative_hosts
-from ingressctl.sources.kserve.common import initial_scale, template_metadata, visibility
+from ingressctl.sources.kserve.common import (
+    configuration,
+    initial_scale,
+    template_metadata,
+    visibility,
+)
 from ingressctl.sources.kserve.inferencegraph import graph_checksum, privacy, router_pod
 from ingressctl.sources.kserve.inferencegraph.scope import GRAPH_LABEL, KIND_LABEL, GraphScope
 
@@ -23,7 +29,6 @@ HPA = "hpa.autoscaling.knative.dev"
 def build_service(scope: GraphScope) -> Raw:
     """Return the router's Knative Service. Raises ConfigError."""
     graph = scope.graph
-    own = {key: text for key, text in graph.annotations.items() if key == PASSTHROUGH}
     stored = scope.reader.get(scope.build_ref(KNATIVE_SERVICE))
     router = router_pod.build_container(scope, stored)
     if scope.router.imagePullPolicy:
@@ -39,7 +44,10 @@ def build_service(scope: GraphScope) -> Raw:
         "spec": spec,
     }
     skeleton = scope.build_skeleton(
-        "serving.knative.dev/v1", "Service", _build_service_labels(scope), own
+        "serving.knative.dev/v1",
+        "Service",
+        _build_service_labels(scope),
+        _build_service_annotations(scope),
     )
     service = {**skeleton, "spec": {"template": template}}
     return template_metadata.keep_stored(service, graph.raw, scope.reader)
@@ -79,6 +87,23 @@ def _build_service_labels(scope: GraphScope) -> dict[str, str]:
     ):
         labels[KNATIVE_VISIBILITY] = CLUSTER_LOCAL
     return labels
+
+
+def _build_service_annotations(scope: GraphScope) -> dict[str, str]:
+    """Return the annotations that Knative copies to the routes."""
+    own = select_keys(scope.graph.annotations, PASSTHROUGH)
+    if not scope.reader.is_enabled(Switch.GRAPH_SERVICE_ANNOTATIONS):
+        return own
+    disallowed = configuration.load_disallowed_annotations(scope.reader)
+    copied = omit_keys(scope.get_propagated_annotations(), *disallowed)
+    skipped = [AUTOSCALING]  # Knative rejects these on the Service itself
+    if scope.reader.is_enabled(Switch.GRAPH_FILTER_ANNOTATIONS):
+        skipped.append("serving.kserve.io/")  # no route reads them
+    return own | {
+        key: text
+        for key, text in copied.items()
+        if not key.startswith(tuple(skipped)) and not deployer_metadata.is_deployer_key(key)
+    }
 
 
 def _build_template_labels(scope: GraphScope) -> dict[str, str]:

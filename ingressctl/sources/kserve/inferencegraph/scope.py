@@ -13,6 +13,7 @@ from ingressctl.api.switches import Switch
 from ingressctl.core.snapshot import Kind, Reader
 from ingressctl.core.values import Value
 from ingressctl.sources.kserve.common import configuration, deployment_modes, metadata
+from ingressctl.sources.kserve.common.autoscaling import CLASS_ANNOTATION
 from ingressctl.sources.kserve.common.configuration import KServeConfig
 from ingressctl.sources.kserve.common.router_headers import TagGuard
 from ingressctl.sources.kserve.inferencegraph.view import GraphView
@@ -63,6 +64,14 @@ class GraphScope(Value, frozen=True):
         if self.reader.is_enabled(Switch.GRAPH_FILTER_ANNOTATIONS):
             disallowed = configuration.load_disallowed_annotations(self.reader)
         return metadata.drop_disallowed(self.graph.annotations, disallowed)
+
+    @property
+    def autoscaler_class(self) -> str:
+        """The autoscaler class in Standard mode. KServe has no triggers for a graph's KEDA."""
+        name = self.graph.annotations.get(CLASS_ANNOTATION, "hpa")
+        if name == "keda" and not self.reader.is_enabled(Switch.GRAPH_AUTOSCALING):
+            return "none" if self.reader.is_enabled(Switch.FIXED_KEDA_CANARY_REPLICAS) else name
+        return name
 
     def build_skeleton(
         self,

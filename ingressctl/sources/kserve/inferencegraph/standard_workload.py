@@ -36,6 +36,8 @@ def build_labels(scope: GraphScope) -> dict[str, str]:
 def build_skeleton(scope: GraphScope, api_version: str, kind: str) -> dict[str, Any]:
     """Return apiVersion, kind and metadata for one of the router's objects."""
     annotations = scope.get_propagated_annotations()
+    if CLASS_ANNOTATION in annotations:
+        annotations[CLASS_ANNOTATION] = scope.autoscaler_class
     return scope.build_skeleton(api_version, kind, build_labels(scope), annotations)
 
 
@@ -66,7 +68,7 @@ def build_deployment(scope: GraphScope) -> Raw:
         "progressDeadlineSeconds": 600,
         "template": {"metadata": metadata, "spec": _build_pod_spec(scope)},
     }
-    fixed = scope.graph.annotations.get(CLASS_ANNOTATION) == "none"
+    fixed = scope.autoscaler_class == "none"
     if fixed and scope.graph.spec.minReplicas is not None:
         spec["replicas"] = scope.graph.spec.minReplicas
     body = template_metadata.keep_stored({**skeleton, "spec": spec}, scope.graph.raw, scope.reader)

@@ -4,6 +4,7 @@ Each step adds objects to a `ComponentsResult`, and conditions to the status dra
 order is predictor, transformer, explainer. The first error ends the phase, and nothing is deleted.
 """
 
+from contextlib import suppress
 from datetime import datetime
 
 from ingressctl.api.kserve.inferenceservices import OPTIONAL_COMPONENTS, Component
@@ -31,6 +32,7 @@ from ingressctl.sources.kserve.inferenceservice.workloads import (
     bypassed_canaries,
     component_objects,
     handover,
+    kept_templates,
     predictors,
     split_bypass,
     stale_workloads,
@@ -46,6 +48,10 @@ def reconcile(scope: ServiceScope, now: datetime) -> ComponentsResult:
     _clear_removed_components(scope)
     if scope.is_standard:
         scope.draft.alias_wait = alias_waits.find(scope.service, scope.reader, now)
+    keeper = None
+    if kept_templates.is_enabled(scope):
+        keeper = kept_templates.TemplateKeeper(scope, lambda trial: _try_components(trial, now))
+        result.keep_template = keeper.keep
     try:
         _add_components(scope, result, now)
     except ComponentError as error:
@@ -55,11 +61,21 @@ def reconcile(scope: ServiceScope, now: datetime) -> ComponentsResult:
         component_failures.record(scope, result, failure)
     else:
         result.deletes = _list_stale_workloads(scope, result)
+    if keeper:
+        keeper.report(result)
     handover.reconcile(scope, result, now)  # some of those must stay while they serve
     if not result.errors:
         is_needed = delivery.may_drop_tags(scope.service, scope.mode, scope.reader)
         sole_version.update(scope, result, now, is_needed=is_needed)
     bypassed_canaries.report(scope)
+    return result
+
+
+def _try_components(scope: ServiceScope, now: datetime) -> ComponentsResult:
+    """Return the components up to the first error."""
+    result = ComponentsResult()
+    with suppress(ComponentError, naming.InvalidNameError):
+        _add_components(scope, result, now)
     return result
 
 

@@ -1,6 +1,6 @@
 """The result that the components phase accumulates during one reconcile."""
 
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
 from typing import Any
 
@@ -18,7 +18,8 @@ class ComponentsResult:
     `labels` are added to every route by the runtime. `deletes` and `stopped` list objects to
     delete, `serving` names those that still receive traffic, and `kept` names objects exempt from
     pruning. `writes_status` is False where KServe returns before updating the status.
-    `requeue_after` is the requeue delay in seconds.
+    `requeue_after` is the requeue delay in seconds. `keep_template` returns a desired workload with
+    the pod template of a former controller, if that stays; see `workloads.kept_templates`.
     """
 
     children: list[Child] = field(default_factory=list)
@@ -33,6 +34,7 @@ class ComponentsResult:
     errors: tuple[ReconcileFailure, ...] = ()
     writes_status: bool = True
     requeue_after: float | None = None
+    keep_template: Callable[[Raw], Raw] | None = None
 
     def add(
         self, body: Raw, ref: Ref, *after: Ref, assumed: Mapping[str, Any] | None = None

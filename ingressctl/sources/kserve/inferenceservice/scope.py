@@ -12,6 +12,7 @@ from ingressctl.core.snapshot import Reader
 from ingressctl.core.values import Value
 from ingressctl.sources.kserve.common import configuration
 from ingressctl.sources.kserve.common.configuration import KServeConfig
+from ingressctl.sources.kserve.inferenceservice import pod_formats
 from ingressctl.sources.kserve.inferenceservice.reconcile_state import StatusDraft
 
 RECONCILER_REASONS = frozenset({"Stopped", "ReconcileFailed"})
@@ -28,6 +29,13 @@ class ServiceScope(Value, frozen=True):
     reader: Reader
     now: datetime | None = None
     """The time of the reconcile, for a rollout. Admission and checks have none."""
+    former_format: pod_formats.PodFormat | None = None
+    """The format to build the pods in, while a stored template is compared with it."""
+
+    @property
+    def pod_format(self) -> pod_formats.PodFormat:
+        """The details in which the pod templates depend on their controller."""
+        return self.former_format or pod_formats.select(self.reader)
 
     @property
     def is_standard(self) -> bool:

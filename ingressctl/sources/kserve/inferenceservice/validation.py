@@ -50,8 +50,18 @@ def find_errors(service: InferenceService, mode: str, reader: Reader) -> tuple[F
     )
 
 
+def find_later_errors(
+    service: InferenceService, mode: str, reader: Reader
+) -> tuple[FieldError, ...]:
+    """Return the errors that leave a stored service running, but make KServe reject updates."""
+    lacking = reader.settings.controller.lacking
+    if _check_kserve_rules(service, mode, lacking):
+        return ()  # `find_errors` has these
+    return _check_kserve_rules(service, mode, lacking, is_stored=False)
+
+
 def _check_kserve_rules(
-    service: InferenceService, mode: str, lacking: Features
+    service: InferenceService, mode: str, lacking: Features, *, is_stored: bool = True
 ) -> tuple[FieldError, ...]:
     """Return the errors that KServe's webhook would find.
 
@@ -64,16 +74,21 @@ def _check_kserve_rules(
     annotations = {**service.annotations, MODE_ANNOTATION: annotated}
     metadata = {"name": service.name, "annotations": annotations}
     obj = {**service.raw, "metadata": metadata, "status": None}
-    if service.spec.predictor.workerSpec is None and not _validate(obj, lacking):
+    if service.spec.predictor.workerSpec is None and not _validate(obj, lacking, is_stored):
         return ()
     defaulted = admission.default(obj, config={}, differs=_is_never_enabled, lacking=lacking)
-    return _validate(defaulted, lacking)
+    return _validate(defaulted, lacking, is_stored)
 
 
-def _validate(obj: Raw, lacking: Features) -> tuple[FieldError, ...]:
+def _validate(obj: Raw, lacking: Features, is_stored: bool) -> tuple[FieldError, ...]:
     """Return KServe's errors, but allow canaries of a predictor with custom containers."""
     errors = admission.validate(
-        obj, operation="create", config={}, differs=_is_never_enabled, lacking=lacking
+        obj,
+        operation="create",
+        config={},
+        differs=_is_never_enabled,
+        lacking=lacking,
+        is_stored=is_stored,
     )
     return tuple(
         error

@@ -7,15 +7,18 @@ winning. Disallowed annotations are removed before merging.
 from collections.abc import Mapping
 from typing import Any
 
+from ingressctl.api.formats.mappings import omit_keys
 from ingressctl.api.kserve.inferenceservices import InferenceService
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref
 from ingressctl.core.kinds import DEPLOYMENT, KNATIVE_SERVICE
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.values import Value
 from ingressctl.sources.kserve.common import metadata
-from ingressctl.sources.kserve.common.configuration import KServeConfig
+from ingressctl.sources.kserve.inferenceservice.pod_formats import PodFormat
 from ingressctl.sources.kserve.inferenceservice.podspec import webhook_annotations
 from ingressctl.sources.kserve.inferenceservice.podspec.pods import ComponentPod
+from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
 from ingressctl.sources.kserve.pods import names
 
 ISVC_LABEL = names.SERVICE_LABEL
@@ -33,6 +36,7 @@ class Workload(Value, frozen=True):
     labels: Mapping[str, str]
     annotations: Mapping[str, str]
     replicas: int | None
+    pod_format: PodFormat
 
     @property
     def has_agent(self) -> bool:
@@ -90,17 +94,19 @@ class Workload(Value, frozen=True):
 
 
 def build_workload(
-    service: InferenceService,
+    scope: ServiceScope,
     component: str,
     raw: Raw,
     pod: ComponentPod,
     *,
     name: str,
     added_labels: Mapping[str, str],
-    config: KServeConfig,
     replicas: int | None,
 ) -> Workload:
     """Return a component's workload. `added_labels` come from the server type."""
+    service, pod_format = scope.service, scope.pod_format
+    if pod_format.omitted_fields:
+        pod = replace(pod, fields=omit_keys(pod.fields, *pod_format.omitted_fields))
     labels = {
         **pod.labels,
         **service.labels,
@@ -109,11 +115,11 @@ def build_workload(
         ISVC_LABEL: service.name,
         COMPONENT_LABEL: component,
     }
-    disallowed = config.disallowed_annotations
+    disallowed = scope.config.disallowed_annotations
     annotations = {
         **metadata.drop_disallowed(pod.annotations, disallowed),
         **metadata.drop_disallowed(service.annotations, disallowed),
         **webhook_annotations.build_annotations(service.name, component, raw),
         **metadata.drop_disallowed(raw.get("annotations") or {}, disallowed),
     }
-    return Workload(service, component, name, raw, pod, labels, annotations, replicas)
+    return Workload(service, component, name, raw, pod, labels, annotations, replicas, pod_format)

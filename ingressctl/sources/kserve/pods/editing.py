@@ -1,5 +1,7 @@
 """Edit a pod spec in place. Every function is idempotent."""
 
+import hashlib
+import re
 from collections.abc import Iterable
 from typing import Any
 
@@ -9,6 +11,8 @@ from ingressctl.sources.kserve.pods.context import PodError
 PodSpec = dict[str, Any]
 Container = dict[str, Any]
 EnvVar = dict[str, Any]
+
+_MAX_NAME_LENGTH = 63
 
 
 def find_named(items: Iterable[dict[str, Any]] | None, name: str) -> dict[str, Any] | None:
@@ -88,8 +92,17 @@ def mount(
 
 
 def build_volume_name(path: str) -> str:
-    """Return the name of the volume at a mount path, such as ``mnt-models``."""
-    return path.strip("/").replace("/", "-")
+    """Return the name of the volume at a mount path, such as ``mnt-models``.
+
+    A name that would be invalid is cleaned and gets a hash, as in KServe.
+    """
+    name = path.strip("/").replace("/", "-")
+    cleaned = re.sub(r"[^a-z0-9-]", "-", name.lower()).strip("-")
+    if cleaned == name and len(name) <= _MAX_NAME_LENGTH:
+        return name
+    digest = hashlib.sha256(name.encode()).hexdigest()[:8]
+    prefix = cleaned[: _MAX_NAME_LENGTH - len(digest) - 1].rstrip("-")
+    return f"{prefix}-{digest}" if prefix else digest
 
 
 def set_user(container: Container, uid: int) -> None:

@@ -4,7 +4,7 @@ The runtime is the base and the service is the patch. Lists with a merge key are
 concatenated, and other lists are replaced.
 """
 
-from collections.abc import Sequence
+from collections.abc import Container, Sequence
 from typing import Any
 
 from ingressctl.api.formats.mappings import omit_keys
@@ -27,13 +27,36 @@ HANDLERS = ("exec", "httpGet", "tcpSocket", "grpc")
 _SOURCES = ("value", "valueFrom")
 
 
-def merge_container(base: Raw, patch: Raw) -> dict[str, Any]:
-    """Merge the service's container into the runtime's, concatenating args."""
+def merge_container(base: Raw, patch: Raw, *, replaces_flags: bool = False) -> dict[str, Any]:
+    """Merge the service's container into the runtime's, concatenating args.
+
+    With `replaces_flags`, the runtime's args lose the flags that the service sets.
+    """
     merged = merge_fields(base, omit_keys(patch, "args"))
-    args = [*(base.get("args") or ()), *(patch.get("args") or ())]
-    if args:
+    inherited, own = base.get("args") or (), patch.get("args") or ()
+    if replaces_flags and own:
+        inherited = drop_flags(inherited, list_flags(own))
+    if args := [*inherited, *own]:
         merged["args"] = args
     return merged
+
+
+def list_flags(args: Sequence[Any]) -> set[str]:
+    """Return the names of the flags among a container's args, such as ``--port``."""
+    return {text.partition("=")[0] for text in map(str, args) if text.startswith("-")}
+
+
+def drop_flags(args: Sequence[Any], flags: Container[str]) -> list[Any]:
+    """Return the args without these flags, whether a value follows ``=`` or is the next one."""
+    kept, expects_value = [], False
+    for arg in args:
+        name, equals, _ = str(arg).partition("=")
+        is_flag = name.startswith("-")
+        is_dropped = name in flags if is_flag else expects_value
+        expects_value = is_flag and is_dropped and not equals
+        if not is_dropped:
+            kept.append(arg)
+    return kept
 
 
 def merge_fields(base: Raw, patch: Raw) -> dict[str, Any]:

@@ -92,7 +92,7 @@ def has_model(revision: Raw, template: Raw) -> bool:
     """Return whether a Revision has the model of a template that ingressctl has built."""
     running, desired = (
         model_fields.describe(get_mapping(obj, "spec"), get_mapping(obj, "metadata"))
-        for obj in (revision, template)
+        for obj in promotions.align_formats(revision, template)
     )
     return running == desired and promotions.runs_model(revision, template)  # adds the storage
 

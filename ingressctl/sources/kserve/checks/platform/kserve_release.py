@@ -82,6 +82,8 @@ def _list_config_uses(context: KServeContext) -> Iterator[_Use]:
 
 def _list_service_uses(service: InferenceService, context: KServeContext) -> Iterator[_Use]:
     ref, mode = service.ref, context.get_mode(service)
+    if get_mapping(service.raw, "spec").get("tracing") is not None:
+        yield Feature.TRACING, ref, "spec.tracing"
     if mode == "Knative" and not context.ingress.disableIstioVirtualHost:
         if VIRTUAL_SERVICE in context.settings.absent:
             yield Feature.OPTIONAL_ISTIO, ref, ""

@@ -14,18 +14,6 @@ MAIN = names.MAIN
 COLLOCATED = names.COLLOCATED
 ISVC_NAME = "INFERENCE_SERVICE_NAME"
 
-POD_FIELDS = frozenset(
-    (
-        "volumes initContainers nodeSelector affinity tolerations serviceAccountName "
-        "automountServiceAccountToken securityContext imagePullSecrets schedulerName "
-        "priorityClassName priority runtimeClassName hostIPC hostNetwork hostPID hostAliases "
-        "dnsPolicy dnsConfig terminationGracePeriodSeconds activeDeadlineSeconds restartPolicy "
-        "shareProcessNamespace enableServiceLinks topologySpreadConstraints preemptionPolicy "
-        "overhead resourceClaims resources setHostnameAsFQDN"
-    ).split()
-)
-"""Component fields that are copied to the pod spec, apart from containers."""
-
 RUNTIME_POD_FIELDS = (
     "nodeSelector",
     "affinity",
@@ -42,12 +30,13 @@ _EMPTY: Mapping[str, Any] = MappingProxyType({})
 
 
 class ComponentPod(Value, frozen=True):
-    """Containers, other pod fields, and the labels and annotations from the runtime."""
+    """Containers, other pod fields, and the runtime's labels, annotations and server type."""
 
     containers: tuple[Raw, ...]
     fields: Raw = _EMPTY
     labels: Mapping[str, str] = _EMPTY
     annotations: Mapping[str, str] = _EMPTY
+    server_type: str = ""
 
     def build_spec(self) -> dict[str, Any]:
         """Return the pod spec, pruned and with port protocols defaulted as the API server would."""
@@ -60,7 +49,8 @@ class ComponentPod(Value, frozen=True):
 
 def extract_pod_fields(component: Raw) -> dict[str, Any]:
     """Return the pod-level fields of a component spec."""
-    return {key: value for key, value in component.items() if key in POD_FIELDS}
+    fields = kserve_fields.list_pod_fields()
+    return {key: value for key, value in component.items() if key in fields and key != "containers"}
 
 
 def get_template(workload: Raw) -> Raw:

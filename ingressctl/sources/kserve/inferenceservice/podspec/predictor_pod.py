@@ -120,20 +120,28 @@ def _build_worker_spec_error(reader: Reader) -> ComponentError:
 
 
 def build_pod(
-    selected: ResolvedPredictor, service: InferenceService, *, reader: Reader
+    selected: ResolvedPredictor,
+    service: InferenceService,
+    *,
+    reader: Reader,
+    replaces_arguments: bool = False,
 ) -> ComponentPod:
-    """Return the pod of a resolved predictor. Raises ComponentError."""
+    """Return the pod of a resolved predictor. Raises ComponentError.
+
+    Without `replaces_arguments`, the server also gets the runtime's flags that the model overrides.
+    """
     if selected.choice is None or selected.effects is None:
         return _build_custom_pod(selected.written, service, reader)
-    return _build_runtime_pod(selected.written, selected.choice, selected.effects, service, reader)
+    merger = ContainerMerger(reader, replaces_arguments)
+    return _build_runtime_pod(selected.written, selected.choice, selected.effects, service, merger)
 
 
-def build_worker_pod(runtime_workers: Raw, workers: Raw, *, reader: Reader) -> ComponentPod:
+def build_worker_pod(runtime_workers: Raw, workers: Raw, merger: ContainerMerger) -> ComponentPod:
     """Merge the workerSpec of a service into that of its runtime."""
     base = pods.find_container(runtime_workers.get("containers") or (), WORKER) or {}
     overrides: Raw = next(iter(workers.get("containers") or ()), {})
     return ComponentPod(
-        ({**_merge_container(base, overrides, reader), "name": WORKER},),
+        ({**merger.merge(base, overrides), "name": WORKER},),
         _merge_pod_fields(runtime_workers, workers),
         runtime_workers.get("labels") or {},
         runtime_workers.get("annotations") or {},
@@ -167,9 +175,9 @@ def _build_runtime_pod(
     choice: runtime_selection.RuntimeChoice,
     effects: server_types.ServerDefaults,
     service: InferenceService,
-    reader: Reader,
+    merger: ContainerMerger,
 ) -> ComponentPod:
-    runtime = choice.serves
+    runtime, reader = choice.serves, merger.reader
     runtime_containers = tuple(runtime.spec.get("containers") or ())
     if not runtime_containers:
         raise build_invalid_predictor_error(
@@ -179,13 +187,13 @@ def _build_runtime_pod(
     if base is None:
         raise build_invalid_predictor_error(f"failed to find {MAIN} in ServingRuntime containers")
     renderer = _PlaceholderRenderer(service, runtime, effects.labels, reader)
-    merged = _merge_model(base, effects.model, reader)
+    merged = merger.merge(base, omit_keys(effects.model, *NON_CONTAINER_FIELDS))
     main = _resolve_image(renderer.render(merged), effects.model, choice, reader)
     user_containers = tuple(predictor.get("containers") or ())
     others = (*runtime_containers, *user_containers)
     containers = (
         main,
-        *_merge_collocated_transformer(runtime_containers, user_containers, renderer),
+        *_merge_collocated_transformer(runtime_containers, user_containers, merger, renderer),
         *(sidecar for sidecar in others if sidecar.get("name") not in (MAIN, COLLOCATED)),
     )
     named = (pods.set_env_var(item, ISVC_NAME, service.name) for item in containers)
@@ -194,18 +202,23 @@ def _build_runtime_pod(
         _merge_pod_fields(runtime.spec, predictor),
         runtime.spec.get("labels") or {},
         runtime.spec.get("annotations") or {},
+        server_types.get_server_type(choice.named),
     )
 
 
-def _merge_model(base: Raw, model: Raw, reader: Reader) -> Raw:
-    """Merge the container fields of `model` into the runtime's container."""
-    return _merge_container(base, omit_keys(model, *NON_CONTAINER_FIELDS), reader)
+class ContainerMerger(Value, frozen=True):
+    """Merge a service's containers into those of its runtime."""
 
+    reader: Reader
+    replaces_arguments: bool
 
-def _merge_container(base: Raw, overrides: Raw, reader: Reader) -> Raw:
-    if reader.is_enabled(Switch.REPLACE_PROBE_HANDLER):
-        base = strategic_merge.drop_replaced_probe_handlers(base, overrides)
-    return strategic_merge.merge_container(base, overrides)
+    def merge(self, base: Raw, overrides: Raw) -> Raw:
+        """Return the runtime's container `base` with the service's fields."""
+        if self.reader.is_enabled(Switch.REPLACE_PROBE_HANDLER):
+            base = strategic_merge.drop_replaced_probe_handlers(base, overrides)
+        return strategic_merge.merge_container(
+            base, overrides, replaces_flags=self.replaces_arguments
+        )
 
 
 def _resolve_image(
@@ -222,13 +235,14 @@ def _resolve_image(
 def _merge_collocated_transformer(
     runtime_containers: tuple[Raw, ...],
     user_containers: tuple[Raw, ...],
+    merger: ContainerMerger,
     renderer: _PlaceholderRenderer,
 ) -> tuple[Raw, ...]:
     base = pods.find_container(runtime_containers, COLLOCATED)
     patch = pods.find_container(user_containers, COLLOCATED)
     if base is None and patch is None:
         return ()
-    return (renderer.render(_merge_container(base or {}, patch or {}, renderer.reader)),)
+    return (renderer.render(merger.merge(base or {}, patch or {})),)
 
 
 def _merge_pod_fields(runtime: Raw, predictor: Raw) -> Mapping[str, Any]:

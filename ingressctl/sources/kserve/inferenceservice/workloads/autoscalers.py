@@ -6,7 +6,8 @@ controller.
 
 from collections.abc import Iterator
 
-from ingressctl.api.refs import Raw, Ref
+from ingressctl.api.records import replace
+from ingressctl.api.refs import Raw, Ref, annotations_of
 from ingressctl.api.switches import Switch
 from ingressctl.core.kinds import HPA, SCALED_OBJECT
 from ingressctl.core.snapshot import Reader
@@ -31,6 +32,26 @@ def build_autoscaler(workload: Workload, *, reader: Reader) -> tuple[Ref, Raw] |
 def has_fixed_replicas(workload: Workload) -> bool:
     """Return whether the autoscaler class is "none", so spec.replicas must be set."""
     return workload.annotations.get(CLASS_ANNOTATION) == "none"
+
+
+def mark_fixed_replicas(workload: Workload, reader: Reader, *, is_canary: bool) -> Workload:
+    """Give the class "none" to a KEDA workload without autoScaling, where KServe does or did.
+
+    The class is in the pod template. ingressctl adds no such mark itself, because its canaries
+    gain and lose the predictor's autoScaling while their pods run.
+    """
+    if workload.annotations.get(CLASS_ANNOTATION) != "keda":
+        return workload
+    is_unscaled = workload.raw.get("autoScaling") is None
+    if workload.pod_format.marks_fixed_replicas:
+        is_marked = is_unscaled or is_canary
+    else:
+        stored = annotations_of(workload.get_stored_template(reader, standard=True))
+        may_scale = is_canary and reader.is_enabled(Switch.GRADUAL_STABLE_SCALE_DOWN)
+        is_marked = is_unscaled and not may_scale and stored.get(CLASS_ANNOTATION) == "none"
+    if not is_marked:
+        return workload
+    return replace(workload, annotations={**workload.annotations, CLASS_ANNOTATION: "none"})
 
 
 def is_keda_without_metrics(workload: Workload) -> bool:

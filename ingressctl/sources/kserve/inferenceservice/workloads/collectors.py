@@ -4,6 +4,7 @@ from typing import Any
 
 from ingressctl.api.kserve.config import configmaps
 from ingressctl.api.refs import Raw
+from ingressctl.api.switches import Switch
 from ingressctl.core.kinds import COLLECTOR
 from ingressctl.core.snapshot import Reader
 from ingressctl.sources.kserve.inferenceservice.workload import Workload
@@ -37,8 +38,9 @@ def build_collector(workload: Workload, *, reader: Reader) -> Raw | None:
         "resources": _build_resources(config),
     }
     group, kind = COLLECTOR
-    skeleton = workload.build_skeleton(f"{group}/v1beta1", kind, {}, workload.annotations)
-    del skeleton["metadata"]["labels"]
+    skeleton = workload.build_autoscaler_skeleton(f"{group}/v1beta1", kind)
+    if not reader.is_enabled(Switch.PRUNE_CANARY_AUTOSCALERS):
+        del skeleton["metadata"]["labels"]
     return {**skeleton, "spec": spec}
 
 

@@ -20,7 +20,7 @@ from ingressctl.sources.kserve.common.autoscaling import CLASS_ANNOTATION
 from ingressctl.sources.kserve.inferenceservice import workload as workloads
 from ingressctl.sources.kserve.inferenceservice.errors import ComponentError, InvalidObjectError
 from ingressctl.sources.kserve.inferenceservice.phase_result import ComponentsResult
-from ingressctl.sources.kserve.inferenceservice.podspec import predictor_pod, storage_uris
+from ingressctl.sources.kserve.inferenceservice.podspec import predictor_pod, storage_uris, tracing
 from ingressctl.sources.kserve.inferenceservice.podspec.pods import ComponentPod
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
 from ingressctl.sources.kserve.inferenceservice.status import (
@@ -47,10 +47,21 @@ from ingressctl.sources.kserve.inferenceservice.workloads import (
     model_mounts,
     multi_node,
     port_changes,
+    readiness_probes,
     request_durations,
     services,
     stream_timeouts,
 )
+
+
+def build_predictor_pod(
+    scope: ServiceScope, selected: predictor_pod.ResolvedPredictor
+) -> ComponentPod:
+    """Return the pod of the predictor or a canary. Raises ComponentError."""
+    replaces_arguments = scope.pod_format.replaces_arguments
+    return predictor_pod.build_pod(
+        selected, scope.service, reader=scope.reader, replaces_arguments=replaces_arguments
+    )
 
 
 def add_component(
@@ -68,13 +79,12 @@ def add_component(
     `runtime` is the spec of a predictor's serving runtime.
     """
     work = workloads.build_workload(
-        scope.service,
+        scope,
         name,
         raw,
-        pod,
+        _add_tracing(scope, name, raw, pod),
         name=scope.service.object_name(name),
         added_labels=result.labels,
-        config=scope.config,
         replicas=replicas,
     )
     work = model_mounts.add_storage_uris(scope, work)
@@ -83,12 +93,26 @@ def add_component(
     if scope.is_standard:
         if runtime is not None and raw.get("workerSpec") is not None:
             work = _add_workers(scope, result, work, runtime)
-        fixed = scope.reader.is_enabled(Switch.REQUIRE_KEDA_METRICS)
+        work = autoscalers.mark_fixed_replicas(work, scope.reader, is_canary=False)
+        fixed = scope.reader.is_enabled(Switch.REQUIRE_KEDA_METRICS) or (
+            raw.get("autoScaling") is None
+            and scope.reader.is_enabled(Switch.FIXED_KEDA_CANARY_REPLICAS)
+        )
         _add_standard_objects(scope, result, work, fixed=fixed)
         workload_status.update_standard_status(scope, name, work)
     else:
         _add_knative_service(scope, result, work)
     model_status.update(scope, result, work)
+
+
+def _add_tracing(scope: ServiceScope, component: str, raw: Raw, pod: ComponentPod) -> ComponentPod:
+    pod_format = scope.pod_format
+    if not pod_format.has_tracing:
+        return pod
+    variant = str(raw.get("name") or "") if component == "predictor" else ""
+    # By default, Knative rejects a template that uses the downward API.
+    names_pod = scope.is_standard or pod_format.is_kserve
+    return tracing.add(pod, scope.service, component, variant, names_pod=names_pod)
 
 
 def _add_workers(
@@ -102,7 +126,7 @@ def _add_workers(
         deployments.build_rollout_fields(worker, config=scope.config)
     )
     deployment = deployments.build_deployment(worker, rollout, replicas=worker.replicas)
-    deployment = _add_shutdown_defaults(scope, work, _avoid_restart(deployment, scope))
+    deployment = _add_shutdown_defaults(scope, work, _avoid_restart(scope, result, deployment))
     for body in (*multi_node.build_services(head, worker), deployment):
         result.add(body, ref_of(body))
     return head
@@ -139,26 +163,26 @@ def add_canary(
         raise ComponentError(f"Service or Deployment {name} has another owner; rename the canary")
     selected = canaries.select_runtime(raw, stable, service, reader=reader)
     storage_uris.check(scope, result, "predictor", selected.written)
-    pod = predictor_pod.build_pod(selected, service, reader=reader)
+    pod = _add_tracing(scope, "predictor", raw, build_predictor_pod(scope, selected))
     given = scope.draft.canary_scales.get(str(canary_spec.predictor.name))
     scale = given or canaries.select_scale(canary_spec, service, reader=reader)
     written = selected.written
     if scale.maximum is not None:  # it scales as the predictor does
         written = {**written, **select_keys(stable.written, *canaries.AUTOSCALING_FIELDS)}
     work = workloads.build_workload(
-        service,
+        scope,
         "predictor",
         scale.apply_maximum(written),
         pod,
         name=name,
         added_labels={**result.labels, **selected.labels},
-        config=scope.config,
         replicas=scale.pods,
     )
     if reader.is_enabled(Switch.MOUNT_CANARY_STORAGE_URIS):
         work = model_mounts.add_storage_uris(scope, work)
     else:  # KServe injects a canary's agent, but its Service bypasses it
         work = replace(work, raw=canaries.drop_agent(work.raw))
+    work = autoscalers.mark_fixed_replicas(work, reader, is_canary=True)
     _add_standard_objects(
         scope, result, work, fixed=reader.is_enabled(Switch.FIXED_KEDA_CANARY_REPLICAS)
     )
@@ -182,6 +206,7 @@ def _add_standard_objects(
     service = services.build_service(work, headless=headless, reader=scope.reader)
     _raise_if_invalid(work, api_validation.validate_service(service))
     result.add(service, ref)
+    result.findings += readiness_probes.check(work)
     lacks_metrics = autoscalers.is_keda_without_metrics(work)
     rollout = deployments.build_rollout_fields(work, config=scope.config)
     _raise_if_invalid(
@@ -193,7 +218,8 @@ def _add_standard_objects(
         is_fixed = is_fixed or _is_scaled_to_nothing(scope, work)
         replicas = work.replicas if is_fixed else None
         _add_collector(scope, result, work)
-        body = _avoid_restart(deployments.build_deployment(work, rollout, replicas=replicas), scope)
+        body = deployments.build_deployment(work, rollout, replicas=replicas)
+        body = _avoid_restart(scope, result, body)
         _add_deployment(scope, result, service, _add_shutdown_defaults(scope, work, body))
         scaler = autoscalers.build_autoscaler(work, reader=scope.reader)
         if scaler is not None and not _is_scaled_to_nothing(scope, work):
@@ -248,10 +274,11 @@ def _add_shutdown_defaults(scope: ServiceScope, work: Workload, body: Raw) -> Ra
     return grace_periods.add_defaults(body, stored, timeout, can_sleep=can_sleep)
 
 
-def _avoid_restart(workload: Raw, scope: ServiceScope) -> Raw:
-    """Keep the stored template's route metadata and image names, to avoid a needless restart."""
+def _avoid_restart(scope: ServiceScope, result: ComponentsResult, workload: Raw) -> Raw:
+    """Keep the stored template's route metadata, image names and format."""
     workload = template_metadata.keep_stored(workload, scope.service.raw, scope.reader)
-    return image_names.keep_short_names(workload, scope)
+    workload = image_names.keep_short_names(workload, scope)
+    return result.keep_template(workload) if result.keep_template else workload
 
 
 def _is_stopped(work: Workload) -> bool:
@@ -297,7 +324,7 @@ def _add_knative_service(scope: ServiceScope, result: ComponentsResult, work: Wo
         )
         result.findings.extend(findings)
         body["spec"]["traffic"] = table
-    body = stream_timeouts.apply(scope, _avoid_restart(body, scope), typed.timeout)
+    body = stream_timeouts.apply(scope, _avoid_restart(scope, result, body), typed.timeout)
     if may_hold and stable and stored and not dictated:
         body = knative_traffic.hold_until_ready(body, stored, stable)
     _add_with_status(scope, result, work.component, body)

@@ -9,9 +9,8 @@ from typing import Any
 from ingressctl.api.formats.mappings import omit_keys
 from ingressctl.api.refs import Raw
 from ingressctl.sources.kserve.common.configuration import KServeConfig
-from ingressctl.sources.kserve.inferenceservice.podspec import pods
 from ingressctl.sources.kserve.inferenceservice.workload import Workload
-from ingressctl.sources.kserve.inferenceservice.workloads.services import CONTAINER_PORT
+from ingressctl.sources.kserve.inferenceservice.workloads import readiness_probes
 
 ROLLING_UPDATE = {"maxSurge": "25%", "maxUnavailable": "25%"}
 
@@ -49,24 +48,11 @@ def build_rollout_fields(workload: Workload, *, config: KServeConfig) -> dict[st
 
 def _build_pod_spec(workload: Workload) -> dict[str, Any]:
     spec = workload.pod.build_spec()
-    spec["containers"] = [_apply_defaults(container) for container in spec["containers"]]
+    spec["containers"] = [
+        readiness_probes.add_default({"imagePullPolicy": "IfNotPresent", **container}, workload)
+        for container in spec["containers"]
+    ]
+    if spec.get("serviceAccount"):  # the API server gives both names of the field one value
+        account = spec.get("serviceAccountName") or spec["serviceAccount"]
+        spec |= {"serviceAccount": account, "serviceAccountName": account}
     return spec
-
-
-def _apply_defaults(container: Raw) -> Raw:
-    """Default imagePullPolicy and, for serving containers, the readiness probe."""
-    filled = {"imagePullPolicy": "IfNotPresent", **container}
-    if container.get("name") in (pods.MAIN, pods.COLLOCATED):
-        filled.setdefault("readinessProbe", _build_readiness_probe(container))
-    return filled
-
-
-def _build_readiness_probe(container: Raw) -> dict[str, Any]:
-    ports = container.get("ports") or [{"containerPort": CONTAINER_PORT}]
-    return {
-        "tcpSocket": {"port": ports[0]["containerPort"]},
-        "timeoutSeconds": 1,
-        "periodSeconds": 10,
-        "successThreshold": 1,
-        "failureThreshold": 3,
-    }

@@ -7,13 +7,21 @@ ServiceAccount change, because removing them would restart the pods.
 
 import copy
 
+from ingressctl.api.formats.mappings import list_items
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw
 from ingressctl.api.switches import Switch
 from ingressctl.sources.kserve.inferenceservice.errors import ComponentError
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
 from ingressctl.sources.kserve.inferenceservice.workload import Workload
-from ingressctl.sources.kserve.pods import ca_bundle, credentials, editing, initializer, storage
+from ingressctl.sources.kserve.pods import (
+    ca_bundle,
+    credentials,
+    editing,
+    initializer,
+    server_settings,
+    storage,
+)
 from ingressctl.sources.kserve.pods.context import PodContext, PodError
 from ingressctl.sources.kserve.pods.editing import PodSpec
 
@@ -37,6 +45,8 @@ def add_storage_uris(scope: ServiceScope, work: Workload) -> Workload:
         ) from None
     template = work.get_stored_template(scope.reader, standard=scope.is_standard)
     _keep_credentials(spec, template.get("spec") or {})
+    if work.pod_format.has_server_settings and (container := initializer.find(spec)):
+        server_settings.apply(spec, container, context)
     containers = tuple(spec.pop("containers"))
     return replace(work, pod=replace(work.pod, containers=containers, fields=spec))
 
@@ -50,7 +60,7 @@ def _keep_credentials(spec: PodSpec, stored: Raw) -> None:
         return
     variables = {
         item["name"]
-        for item in old.get("env") or ()
+        for item in _list_own_variables(old, stored)
         if credentials.is_credential_variable(item["name"])
     }
     volumes = set(credentials.VOLUMES)
@@ -60,6 +70,22 @@ def _keep_credentials(spec: PodSpec, stored: Raw) -> None:
     _keep_items(new, old, "env", variables)
     _keep_items(new, old, "volumeMounts", volumes)
     _keep_items(spec, stored, "volumes", volumes)
+
+
+def _list_own_variables(container: Raw, spec: Raw) -> list[Raw]:
+    """Return an initializer's variables without those that KServe copied from a server.
+
+    The copies come after the defaults. Keeping one would hide an edit of the server's token.
+    """
+    env = list_items(container, "env")
+    defaults = (
+        i for i, item in enumerate(env) if item["name"] in initializer.HUGGING_FACE_DEFAULTS
+    )
+    last = max(defaults, default=len(env))
+    copied = [
+        item for server in list_items(spec, "containers") for item in list_items(server, "env")
+    ]
+    return [item for index, item in enumerate(env) if index <= last or item not in copied]
 
 
 def _keep_items(new: PodSpec, old: Raw, field: str, names: set[str]) -> None:

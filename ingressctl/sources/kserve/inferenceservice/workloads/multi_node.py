@@ -78,16 +78,14 @@ def _build_worker(scope: ServiceScope, head: Workload, runtime_workers: Raw) -> 
         raise build_invalid_predictor_error(
             f"failed to find {names.WORKER} in the workerSpec of the selected serving runtime"
         )
+    merger = predictor_pod.ContainerMerger(scope.reader, head.pod_format.replaces_arguments)
     return workloads.build_workload(
-        scope.service,
+        scope,
         head.component,
         head.raw,
-        predictor_pod.build_worker_pod(
-            runtime_workers, head.raw["workerSpec"], reader=scope.reader
-        ),
+        predictor_pod.build_worker_pod(runtime_workers, head.raw["workerSpec"], merger),
         name=f"{head.name}-worker",
         added_labels={},
-        config=scope.config,
         replicas=None,
     )
 

@@ -40,7 +40,7 @@ def add(scope: ServiceScope, result: ComponentsResult, now: datetime) -> None:
     selected = runtime_status.select_and_record(scope, result)
     storage_uris.check(scope, result, "predictor", selected.written)
     result.labels = selected.labels
-    pod = predictor_pod.build_pod(selected, scope.service, reader=scope.reader)
+    pod = component_objects.build_predictor_pod(scope, selected)
 
     serving = _add_canaries(scope, result, selected, now) if scope.is_standard else ()
     replicas: int | None

@@ -2,12 +2,13 @@
 
 from typing import Any
 
-from ingressctl.api.formats.mappings import get_mapping, list_items
+from ingressctl.api.formats.mappings import get_list, get_mapping, list_items
 from ingressctl.api.refs import Raw, annotations_of
 from ingressctl.core.drift import spec_comparison
 from ingressctl.core.status import workload_progress
 from ingressctl.sources.kserve.common import models
-from ingressctl.sources.kserve.pods import names
+from ingressctl.sources.kserve.inferenceservice.podspec import tracing
+from ingressctl.sources.kserve.pods import names, strategic_merge
 
 _STORAGE_ANNOTATIONS = f"{names.INTERNAL}storage-"
 
@@ -28,8 +29,40 @@ def is_promoted(canary: Raw, predictor: Raw, *, is_updating: bool) -> bool:
 
 def runs_model(stored: Raw, desired: Raw) -> bool:
     """Return whether a stored pod template or Revision has the model of a desired template."""
+    stored, desired = align_formats(stored, desired)
     # The stored one also has the API server's defaults.
     return spec_comparison.is_subset(_describe_model(desired), _describe_model(stored))
+
+
+def align_formats(stored: Raw, desired: Raw) -> tuple[Raw, Raw]:
+    """Return two pod templates without the differences between controllers and variants.
+
+    Tracing names the variant, and only some controllers pass a runtime's overridden flags.
+    """
+    old, new = (
+        [dict(tracing.remove(item)) for item in list_items(template.get("spec"), "containers")]
+        for template in (stored, desired)
+    )
+    by_name = {container.get("name"): container for container in new}
+    for container in old:
+        args = get_list(by_name.get(container.get("name")), "args")
+        if _differs_in_overridden_flags(container["args"], args):
+            container["args"] = args
+    return (
+        {**stored, "spec": {**get_mapping(stored, "spec"), "containers": old}},
+        {**desired, "spec": {**get_mapping(desired, "spec"), "containers": new}},
+    )
+
+
+def _differs_in_overridden_flags(first: list[Any], second: list[Any]) -> bool:
+    """Return whether the longer list is the shorter one plus flags that its common end repeats."""
+    shorter, longer = sorted((first, second), key=len)
+    own = 0
+    while own < len(shorter) and shorter[-1 - own] == longer[-1 - own]:
+        own += 1
+    inherited, overrides = longer[: len(longer) - own], longer[len(longer) - own :]
+    flags = strategic_merge.list_flags(overrides)
+    return [*strategic_merge.drop_flags(inherited, flags), *overrides] == shorter
 
 
 def has_model(template: Raw, component: Raw) -> bool:

@@ -2,6 +2,7 @@
 
 from typing import Any
 
+from ingressctl.api.formats.mappings import get_mapping, get_text
 from ingressctl.api.refs import Raw
 from ingressctl.api.switches import Switch
 from ingressctl.core.kinds import SCALED_OBJECT
@@ -60,11 +61,18 @@ def _build_behavior(spec: Raw, reader: Reader) -> dict[str, Any]:
 
 
 def _build_trigger(metric: Raw, workload: Workload, reader: Reader) -> Trigger:
+    source = metric.get("external") or metric.get("podmetric")
+    if not source:
+        return _build_resource_trigger(metric.get("resource") or {})
+    target = get_mapping(source, "target")
+    kind = get_text(target, "type") if reader.is_enabled(Switch.KEDA_TARGET_TYPE) else ""
+    value, average = get_text(target, "value"), get_text(target, "averageValue")
+    threshold = (average or value) if kind == "AverageValue" else (value or average)
     if metric.get("external"):
-        return _build_external_trigger(metric["external"])
-    if metric.get("podmetric"):
-        return _build_pod_metric_trigger(metric["podmetric"], workload, reader)
-    return _build_resource_trigger(metric.get("resource") or {})
+        trigger = _build_external_trigger(source, threshold)
+    else:
+        trigger = _build_pod_metric_trigger(source, threshold, workload, reader)
+    return {**trigger, "metricType": kind} if kind in ("Value", "AverageValue") else trigger
 
 
 def _build_resource_trigger(resource: Raw) -> Trigger:
@@ -78,14 +86,14 @@ def _build_resource_trigger(resource: Raw) -> Trigger:
     }
 
 
-def _build_external_trigger(external: Raw) -> Trigger:
+def _build_external_trigger(external: Raw, threshold: str) -> Trigger:
     """Return a trigger that queries an external metrics server."""
-    metric, target = external.get("metric") or {}, external.get("target") or {}
+    metric = external.get("metric") or {}
     access = external.get("authenticationRef") or {}
     fields = {
         "serverAddress": metric.get("serverAddress"),
         "query": metric.get("query"),
-        "threshold": target.get("value"),
+        "threshold": threshold,
         "namespace": metric.get("namespace") if metric.get("backend") == "prometheus" else None,
         "authModes": access.get("authModes"),
     }
@@ -95,13 +103,15 @@ def _build_external_trigger(external: Raw) -> Trigger:
     return trigger
 
 
-def _build_pod_metric_trigger(spec: Raw, workload: Workload, reader: Reader) -> Trigger:
+def _build_pod_metric_trigger(
+    spec: Raw, threshold: str, workload: Workload, reader: Reader
+) -> Trigger:
     """Return a trigger for a pod metric gathered by an OpenTelemetry collector."""
-    metric, target = spec.get("metric") or {}, spec.get("target") or {}
+    metric = spec.get("metric") or {}
     selector = f'namespace="{workload.service.namespace}", deployment="{workload.name}"'
     fields = {
         "metricQuery": f"sum({metric.get('query')}{{{selector}}})",
-        "targetValue": target.get("value"),
+        "targetValue": threshold,
         "scalerAddress": metric.get("serverAddress")
         or configuration.load_metric_scaler_endpoint(reader),
         "operationOverTime": metric.get("operationOverTime"),

@@ -196,10 +196,40 @@ def test_autoscalers_follow_their_class() -> None:
     assert cluster.get(DEPLOYMENT)["spec"]["replicas"] == 2
 
 
-def test_keda_without_triggers_fails_under_kserve() -> None:
-    """KServe writes a ScaledObject without triggers, which the API server rejects."""
+def test_keda_gives_fixed_replicas_under_kserve() -> None:
     scaled = STANDARD | {"serving.kserve.io/autoscalerClass": "keda"}
-    cluster = Cluster.of(config(), graph(annotations=scaled), compat="kserve")
+    cluster = Cluster.of(config(), graph(annotations=scaled, minReplicas=2), compat="kserve")
+    step = cluster.reconcile()
+    created = {ref_of(obj): obj for obj in step.changes.created}
+    assert (created.keys(), step.errors) == ({SERVICE, DEPLOYMENT}, ())
+    spec = created[DEPLOYMENT]["spec"]
+    assert spec["replicas"] == 2
+    assert (
+        spec["template"]["metadata"]["annotations"]["serving.kserve.io/autoscalerClass"] == "none"
+    )
+
+
+@pytest.mark.parametrize(
+    ("compat", "expected"),
+    [("better", {"example.com/team": "ml"}), ("better,-graph-service-annotations", {})],
+)
+def test_annotations_reach_the_knative_service(compat, expected) -> None:
+    annotations = {
+        "serving.kserve.io/deploymentMode": "Knative",
+        "example.com/team": "ml",
+        "autoscaling.knative.dev/window": "10s",
+        "argocd.argoproj.io/tracking-id": "app",
+    }
+    cluster = Cluster.of(config(), graph(annotations=annotations), compat=compat)
+    (service,) = (obj for obj in cluster.reconcile().changes.created if "template" in obj["spec"])
+    assert service["metadata"].get("annotations", {}) == expected
+
+
+def test_keda_without_triggers_fails_under_older_kserve() -> None:
+    """KServe 0.20 writes a ScaledObject without triggers, which the API server rejects."""
+    scaled = STANDARD | {"serving.kserve.io/autoscalerClass": "keda"}
+    compat = "kserve,-fixed-keda-canary-replicas"
+    cluster = Cluster.of(config(), graph(annotations=scaled), compat=compat)
     step = cluster.reconcile()
     assert {ref_of(obj) for obj in step.changes.created} == {SERVICE, DEPLOYMENT}
     (fault,) = step.errors

@@ -58,18 +58,20 @@ def test_changing_the_class_deletes_the_old_autoscaler(
 
 
 def test_autoscaler_of_a_removed_canary_is_deleted() -> None:
-    """KServe leaves it behind."""
+    """KServe leaves it behind before 0.21."""
     runtime = builders.runtime("rt", builders.SKLEARN)
     predictor = {"model": builders.model()}
     canary = {"trafficPercent": 10, "predictor": {"name": "b", **predictor}}
     with_canary = builders.service({"predictor": predictor, "canary": [canary]})
     made = builders.step(with_canary, runtime).changes.created
     without = builders.service({"predictor": predictor})
-    for compat, kinds in (
-        ("better", ["Deployment", "HorizontalPodAutoscaler", "Service"]),
-        ("kserve", ["Deployment", "Service"]),
+    for compat, release, kinds in (
+        ("better", "0.20", ["Deployment", "HorizontalPodAutoscaler", "Service"]),
+        ("kserve", "0.21", ["Deployment", "HorizontalPodAutoscaler", "Service"]),
+        ("kserve", "0.20", ["Deployment", "Service"]),
     ):
-        step = builders.step(without, runtime, *made, chosen=builders.settings(compat))
+        chosen = builders.settings(compat, kserve_release=release)
+        step = builders.step(without, runtime, *made, chosen=chosen)
         assert sorted(ref.kind for ref in step.changes.deleted) == kinds
 
 

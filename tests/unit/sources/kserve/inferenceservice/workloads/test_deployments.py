@@ -82,17 +82,17 @@ def replicas(outcome: Outcome, name: str) -> int | None:
 
 
 def test_keda_without_metrics_uses_min_replicas() -> None:
-    """KServe's reconcile fails here, after creating the Service and Deployment but no route."""
+    """KServe 0.20 fails here, after creating the Service and Deployment but no route."""
     obj = builders.service({"predictor": {**CUSTOM, "minReplicas": 3}}, annotations=KEDA)
     assert replicas(builders.reconcile(obj), "iris-predictor") == 3
-    failed = builders.reconcile(obj, chosen=builders.settings("kserve"))
+    failed = builders.reconcile(obj, chosen=builders.settings("kserve", kserve_release="0.20"))
     assert failed.errors[0].message.endswith(f'"iris-predictor" {REQUIRED}')
     assert replicas(failed, "iris-predictor") is None
     assert failed.routes == ()
 
 
 def test_a_canary_beside_keda_inherits_the_metrics() -> None:
-    """A canary has no metrics of its own, which makes KServe's reconcile fail."""
+    """A canary has no metrics of its own, which makes KServe 0.20 fail."""
     metrics = {"metrics": [{"type": "Resource", "resource": {"name": "cpu"}}]}
     predictor = {"model": builders.model(), "minReplicas": 4, "autoScaling": metrics}
     canary = {"trafficPercent": 50, "predictor": {"name": "b", "model": builders.model()}}
@@ -105,7 +105,8 @@ def test_a_canary_beside_keda_inherits_the_metrics() -> None:
         (4, 4),
     ]
     assert scalers[0]["triggers"] == scalers[1]["triggers"]
-    failed = builders.reconcile(obj, runtime, chosen=builders.settings("kserve"))
+    chosen = builders.settings("kserve", kserve_release="0.20")
+    failed = builders.reconcile(obj, runtime, chosen=chosen)
     assert "fails to reconcile canary b: ScaledObject.keda.sh" in failed.errors[0].message
 
 

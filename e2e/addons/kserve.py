@@ -2,7 +2,8 @@
 
 The folder has the programs `manager` and `router`, and `kserve.yaml` with KServe's manifests. Its
 subfolder `net-istio` has that project's program `controller` and its folder `config`. The modules
-`kourier` and `flux` describe two further subfolders.
+`kourier` and `flux` describe two further subfolders, and `next` has the same layout for the
+release of KServe that follows.
 """
 
 import base64
@@ -41,6 +42,19 @@ def find_folder(*further: str) -> Path:
             remedy = f"set {VARIABLE} to a folder with {', '.join(names)}"
             raise UnavailableError(f"{folder / name} does not exist", remedy)
     return folder
+
+
+def select_next_release() -> None:
+    """Make this process and its children use the subfolder `next` of the tester's folder."""
+    os.environ[VARIABLE] = str(Path(os.environ.get(VARIABLE, ""), "next"))
+
+
+def read_version() -> str:
+    """Return the tag of the controller's image, from which ingressctl detects the release."""
+    (deployment,) = _take(load("kserve.yaml"), "Deployment")
+    containers = deployment["spec"]["template"]["spec"]["containers"]
+    (image,) = (item["image"] for item in containers if item["name"] == "manager")
+    return str(image).rpartition(":")[2]
 
 
 def list_images() -> dict[str, list[str]]:

@@ -6,17 +6,12 @@ metadata:
   name: m
   namespace: a
 spec:
-  canary:
-  - predictor:
-      model:
-        storageUri: s3://m/2
-        name: ""
-        modelFormat:
-          name: ""
-      name: blue
-    trafficPercent: 20
   predictor:
     model:
       modelFormat:
         name: sklearn
+      readinessProbe:
+        httpGet:
+          path: /b
+          port: 81
       storageUri: "s3://m/2"

@@ -111,7 +111,8 @@ class Callers:
 
     async def add_canaries(self, percent: int, version: str = "v2") -> None:
         """Add the canary blue to each service."""
-        canary = {"trafficPercent": percent, "predictor": {"name": "blue", **_build_model(version)}}
+        model = {"name": "", **_build_model(version)["model"]}
+        canary = {"trafficPercent": percent, "predictor": {"name": "blue", "model": model}}
         patch = json.dumps({"spec": {"canary": [canary]}})
         await self.run(f"kubectl patch isvc $name --type=merge -p '{patch}'")
         await self.wait()

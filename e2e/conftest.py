@@ -39,7 +39,7 @@ def pytest_addoption(parser: pytest.Parser) -> None:
 def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
     """Deselect the tests that share a module with the selected group, but not its layers."""
     if name := config.getoption("--group", None):
-        group = catalog.BY_NAME[name]
+        group = catalog.BY_NAME[name].repeats or catalog.BY_NAME[name]
         config.hook.pytest_deselected(items=[item for item in items if _find_group(item) != group])
         items[:] = [item for item in items if _find_group(item) == group]
 
@@ -63,6 +63,9 @@ def make_bed(request: pytest.FixtureRequest) -> Iterator[Callable[..., Bed]]:
     Its `name` argument names the cluster's log directory.
     """
     logs = LOGS / request.module.__name__.rsplit(".", 1)[-1]
+    group = catalog.BY_NAME.get(request.config.getoption("--group", None))
+    if group and group.repeats:  # the two may run at the same time
+        logs = LOGS / group.name / logs.name
     with contextlib.ExitStack() as started:
         numbers = itertools.count(1)
 

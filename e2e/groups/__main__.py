@@ -4,6 +4,7 @@ import argparse
 import os
 import sys
 
+from e2e.addons import kserve
 from e2e.bed.prerequisites import UnavailableError
 from e2e.groups import catalog
 
@@ -26,6 +27,8 @@ def main() -> int:
         print(*catalog.BY_NAME, sep="\n")
         return 0
     group = catalog.BY_NAME[args.group]
+    if group.repeats:
+        kserve.select_next_release()
     try:
         group.prepare()
     except UnavailableError as error:

@@ -6,7 +6,7 @@ take some of its modules, so a new module needs no entry. Split a group before i
 
 import fnmatch
 from collections.abc import Callable
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path
 
 from e2e.groups import needs
@@ -24,6 +24,8 @@ class Group:
     prepare: Callable[[], None] = needs.prepare_gateways
     layers: tuple[str, ...] = ()
     """If set, the group has only the tests that run on these of their modules' `LAYERS`."""
+    repeats: Group | None = None
+    """If set, the group runs that one's tests again, on the next release of KServe."""
 
     def has_module(self, path: Path) -> bool:
         """Return whether a pattern matches the module, which an earlier group may have taken."""
@@ -39,11 +41,16 @@ _UPGRADES = (
     "history/test_upgrade_callers.py",
 )
 _HISTORY = ("history/test_history.py",)
+_KSERVE_HISTORY = Group(
+    "e2e-kserve-history", ("history/test_history_kserve.py",), needs.prepare_kserve
+)
+_KSERVE_GUIDES = ("install/test_tutorial.py", "install/test_canary_guide.py")
 
 GROUPS = (
     Group("e2e", ("main/*",), needs.prepare_main),
-    Group("e2e-kserve-history", ("history/test_history_kserve.py",), needs.prepare_kserve),
-    Group("e2e-kserve", ("install/test_tutorial.py",), needs.prepare_kserve),
+    _KSERVE_HISTORY,
+    replace(_KSERVE_HISTORY, name="e2e-kserve-history-next", repeats=_KSERVE_HISTORY),
+    Group("e2e-kserve", _KSERVE_GUIDES, needs.prepare_kserve),
     Group("e2e-kserve-kourier", ("install/test_kourier_and_flux.py",), needs.prepare_kourier),
     Group("e2e-kserve-rollouts", ("history/test_history_kserve_*",), needs.prepare_kserve),
     Group("e2e-kserve-upgrade", ("history/test_upgrade_kserve*",), needs.prepare_kserve),
@@ -108,6 +115,7 @@ def find_group(module: Path, layer: str = "") -> Group | None:
 
 def list_modules(group: Group) -> list[Path]:
     """Return the modules that have tests of a group."""
+    group = group.repeats or group
     return [
         module
         for module in sorted(TESTS.glob("*/test_*.py"))

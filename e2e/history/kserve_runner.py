@@ -53,14 +53,15 @@ class KServeService(Service):
         return [service, graph]
 
     def _build_model(self, version: int) -> Object:
-        """KServe accepts a new predictor name only together with a new storageUri.
+        """KServe accepts a new predictor name only together with a new storageUri, and an
+        update of a canary only if its model has a name.
 
         Its router would keep a connection until the pod exits. That can lose a request at the exit,
         and it delays the outage of a deleted Service until the next step.
         """
         model = super()._build_model(version)
         env = [*model["env"], {"name": "CLOSE_ON_DRAIN", "value": "true"}]
-        return model | {"storageUri": f"gs://models/v{version}", "env": env}
+        return model | {"name": "", "storageUri": f"gs://models/v{version}", "env": env}
 
 
 class KServeHistory(History):

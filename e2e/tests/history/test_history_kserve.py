@@ -58,10 +58,10 @@ def run(bed, pods):
     kserve_cluster.install(bed)
     shell = Terminal(bed)
 
-    def run(history_class, name, modes=MODES):
+    def run(history_class, name):
         futures = {}
         with ThreadPoolExecutor(len(MODES)) as pool:
-            for mode in modes:
+            for mode in MODES:
                 service = KServeService(kserve_cluster.INSTALLATION, mode, f"{name}-{mode.lower()}")
                 history = history_class(bed, shell, service)
                 futures[mode] = pool.submit(history.run_edits, EDITS[mode])
@@ -77,7 +77,7 @@ def alone(run):
 
 @pytest.fixture(scope="module")
 def predicted(run):
-    return run(PredictedHistory, "predicted", ["Knative"])["Knative"]
+    return run(PredictedHistory, "predicted")
 
 
 @pytest.fixture(scope="module")
@@ -104,9 +104,10 @@ def classify(failure):
     return failure.url.kind == "graph", bool(failure.response.pod)
 
 
-def test_preview_predicts_the_routes_that_net_istio_serves(predicted):
+@pytest.mark.parametrize("mode", MODES)
+def test_preview_predicts_the_routes_of_kserve_alone(predicted, mode):
     """The history fails at the first step whose backends or shares differ from the preview."""
-    assert predicted.result().keys() >= EDITS["Knative"].keys()
+    assert predicted[mode].result().keys() >= EDITS[mode].keys()
 
 
 @pytest.mark.parametrize("mode", MODES)

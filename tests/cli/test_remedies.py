@@ -137,6 +137,9 @@ GIVEN_ONLY_WHERE_READ = {
     # These are about the weights of existing canaries.
     "providers/contour/provider.py",
     "reconcile/served/forwarding.py",
+    # These ask whether the release of KServe's LLM controller has the setting.
+    "plan/explain/checks/pools/istio_checks.py",
+    "sources/kserve/llm_service/http_route.py",
     # These turn off a setting that is in effect.
     "plan/traffic/checks/comparison_path.py",
     "sources/kserve/inferenceservice/alias/in_cluster.py",

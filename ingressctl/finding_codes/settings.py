@@ -267,11 +267,11 @@ UNKNOWN_FIELD = define(
     "IC1120",
     "warning",
     "unknown field",
-    "{kind} has no field {name!r}{guess}; the API server drops unknown fields",
+    "{kind} has no field {name!r}{guess}; an unknown field has no effect",
     "{remedy}",
 )
-"""Cause: The manifest has a field that its kind does not have. The API server drops such a field or
-rejects the object, so the setting never takes effect.
+"""Cause: The manifest has a field that its kind does not have. The API server rejects the object, or
+drops or ignores the field, so the setting never takes effect.
 
 Example: With this misspelling there is no canary, and a new model gets all traffic at once.
 

@@ -85,18 +85,16 @@ def test_stored_objects_narrow_the_release_down(objects, version):
     assert (found and found.version) == version
 
 
-def test_a_split_shows_0_21_unless_ingressctl_wrote_it():
-    objects = simulate(
-        "0.21", config(enableGatewayApi=True), stored(service("Standard", canary=CANARY))
-    )
-    older = stored(service(), deploymentMode="Serverless", servingRuntimeName="r")
-    objects["InferenceService", "old"] = rename(older, "old")
-    assert kserve_release.infer(Snapshot.of(objects.values())) is None
+def test_a_canary_without_a_split_shows_0_20_unless_ingressctl_wrote_the_routes():
+    written = config(enableGatewayApi=True), stored(service("Standard", canary=CANARY))
+    assert kserve_release.infer(Snapshot.of(simulate("0.21", *written).values())) is None
+    objects = simulate("0.20", *written)
+    assert kserve_release.infer(Snapshot.of(objects.values())).version == "0.20"
     for name in ("m", "m-predictor"):
         objects["HTTPRoute", name]["metadata"]["managedFields"] = [
             {"manager": "ingressctl-inferenceservice"}
         ]
-    assert kserve_release.infer(Snapshot.of(objects.values())).version == "0.20"
+    assert kserve_release.infer(Snapshot.of(objects.values())) is None
 
 
 @pytest.fixture

@@ -67,6 +67,8 @@ _ANNOTATIONS = frozenset(
         "serving.knative.openshift.io/enablePassthrough",
         "serving.kserve.io/lora-model-routing-strategy",
         "serving.kserve.io/model-based-routing-enabled",
+        "serving.kserve.io/model-based-routing-only",
+        "serving.kserve.io/route-rule-naming",
     }
 )
 _FLAGS_IN_ANY_CASE = frozenset(

@@ -32,7 +32,7 @@ _SHOWN_IN_URLS = (CLUSTER_DOMAIN_CLAIM, NAMESPACE, REFERENCE_GRANT, SECRET, SERV
 _COMPONENT = "{spec.predictor,spec.transformer,spec.explainer,spec.canary.predictor}"
 _MODEL = FieldRules(
     evaluated=f"{_COMPONENT}.{{name,timeout,canaryTrafficPercent}} spec.canary.trafficPercent "
-    "spec.{traffic,ref,timeout,rules,template.spec.timeoutSeconds}",
+    "spec.{suspend,traffic,ref,timeout,rules,template.spec.timeoutSeconds}",
     inert=f"{{spec,{_COMPONENT}}}.{{minReplicas,scaleMetric,scaleMetricType,scaleTarget}} "
     f"{_COMPONENT}.autoScaling",
 )
@@ -62,7 +62,7 @@ _ROUTING_KEYS = re.compile(
 _COMPARED_KEYS = re.compile(
     r"ingressctl\.dev/(?:api-keys|client-rate-limit|https-redirect|jwt|model-path-prefix|models"
     r"|protect-in-cluster|rate-limit|split-in-cluster|waive-(?:gateway|ingress)-protection)"
-    r"|serving\.kserve\.io/(?:ingress-gateways|stop)"
+    r"|serving\.kserve\.io/(?:ingress-gateways|model-based-routing-only|stop)"
     r"|networking\.(?:knative\.dev|kserve\.io)/visibility"
 )
 _INERT_KEYS = re.compile(

@@ -88,8 +88,7 @@ def _read_service(obj: Raw, snapshot: Snapshot) -> Iterator[_Sign]:
         yield Feature.RECORDED_MODE, False
     if status.get("canaryStatuses"):
         yield Feature.CANARY_FIELDS, True
-        if any(map(_is_split_by_kserve, snapshot.owned(owner_of(obj)))):
-            yield Feature.CANARY_WEIGHTS, True
+        yield from _read_splits(obj, snapshot)
 
 
 def _has_path_route_from_kserve(service: Raw, snapshot: Snapshot) -> bool:
@@ -101,19 +100,23 @@ def _has_path_route_from_kserve(service: Raw, snapshot: Snapshot) -> bool:
     return not managed_fields.has_manager(route, managed_fields.get_manager_name(ref.kind))
 
 
-def _is_split_by_kserve(obj: Raw) -> bool:
-    """Return whether an HTTPRoute has a traffic split that ingressctl did not write.
+def _read_splits(service: Raw, snapshot: Snapshot) -> Iterator[_Sign]:
+    """Yield whether KServe's HTTPRoutes split the traffic of a ready canary.
 
-    A split alone is no evidence of KServe's release, because ingressctl may have written it or left
-    it behind.
+    A route that ingressctl has written, or left behind, is no evidence of KServe's release.
     """
-    if kind_of(obj) != HTTP_ROUTE:
-        return False
     own = managed_fields.get_manager_name(inferenceservices.KIND[1])
-    if any(entry.get("manager") == own for entry in managed_fields.list_entries(obj)):
-        return False
-    rules = list_items(obj.get("spec"), "rules")
-    return any(len(list_items(rule, "backendRefs")) > 1 for rule in rules)
+    rules = [
+        rule
+        for obj in snapshot.owned(owner_of(service))
+        if kind_of(obj) == HTTP_ROUTE and not managed_fields.has_manager(obj, own)
+        for rule in list_items(obj.get("spec"), "rules")
+    ]
+    canaries = list_items(service.get("status"), "canaryStatuses")
+    if any(len(list_items(rule, "backendRefs")) > 1 for rule in rules):
+        yield Feature.CANARY_WEIGHTS, True
+    elif rules and any(item.get("ready") and item.get("trafficPercent") for item in canaries):
+        yield Feature.CANARY_WEIGHTS, False
 
 
 def _read_crd(crd: Raw | None) -> Iterator[_Sign]:

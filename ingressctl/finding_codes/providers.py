@@ -424,6 +424,42 @@ Fix: Give the Gateway an EnvoyProxy with `envoyService.type: ClusterIP`. If its 
 `mergeGateways`, it also needs a class of its own. See docs/gateways/envoy-gateway.md.
 """
 
+GATEWAYS_SHARE_OBJECT = define(
+    "IC4710",
+    "error",
+    "Gateways share a Service or workload",
+    "Envoy Gateway gives the Gateways {gateways} the same {shared}, so each overwrites the other's",
+    "{remedy}",
+)
+"""Cause: An EnvoyProxy names the Service, the Deployment or another object of the proxies, and
+several Gateways use or inherit that name. Only one of them can serve. If that one is cluster-local,
+the public Service loses its load balancer. In Envoy Gateway's GatewayNamespace mode, Gateways in
+different namespaces do not collide. Files do not show that mode, so ignore the finding there.
+
+Example: The GatewayClass sets `envoyService.name`, and a second Gateway of that class is created.
+
+Fix: Give each Gateway an EnvoyProxy with names of its own. For the chart's local Gateway, see
+docs/gateways/envoy-gateway.md.
+"""
+
+LOCAL_GATEWAY_ON_HOST_PORTS = define(
+    "IC4711",
+    "error",
+    "cluster-local Gateway uses host ports",
+    "this Gateway serves cluster-local hosts, but its proxies inherit ports of their nodes, which "
+    "exposes those hosts and can keep the public proxies from starting",
+    "set the chart value localGateway.create to false, or give the chart a GatewayClass without "
+    "host ports",
+)
+"""Cause: The EnvoyProxy of the GatewayClass patches `hostPort` or `hostNetwork` into the proxies.
+The chart avoids that if it can read the class, which it cannot under Argo CD.
+
+Example: Argo CD installs the chart on a cluster whose public proxies are a DaemonSet on port 80.
+
+Fix: Turn the chart's local Gateway off, or use another class for it. See
+docs/gateways/envoy-gateway.md.
+"""
+
 LOCAL_GATEWAY_WITHOUT_HTTP2 = define(
     "IC4703",
     "warning",

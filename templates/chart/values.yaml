@@ -151,7 +151,8 @@ gatewayResource:
 localGateway:
   # -- Create it. Knative mode has one regardless.
   create: true
-  # -- Its pods. An Istio Gateway uses the pods of the ingress gateway instead.
+  # -- Its pods, or their minimum if they have an autoscaler. An Istio Gateway uses the pods of the
+  # ingress gateway instead.
   replicas: 2
   # -- The ports that it serves besides 80. List your predictors' gRPC ports.
   grpcPorts: [7070, 8001, 8081, 8500, 9000]

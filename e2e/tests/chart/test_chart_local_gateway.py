@@ -37,7 +37,8 @@ def test_beside_kserve_it_is_in_the_namespace_of_the_configuration(gateway):
     values = {**BESIDE, "gatewayResource": gateway}
     (name,) = list_marked(charts.render(values))
     assert name.startswith("kserve/")
-    assert list_marked(charts.render({**values, "dryRun": True})) == []
+    # Argo CD cannot tell whether aliases lead to it, so a dry run must not delete it.
+    assert list_marked(charts.render({**values, "dryRun": True})) == [name]
 
 
 @pytest.mark.parametrize(
@@ -55,10 +56,28 @@ def test_there_is_none_if_it_is_declined_or_might_be_public(values):
 def test_on_envoy_gateway_it_has_two_pods_and_changes_no_request():
     objects = charts.render(ENVOY_GATEWAY)
     proxy = charts.find_object(objects, "EnvoyProxy", "ingressctl-local")["spec"]["provider"]
-    assert proxy["kubernetes"]["envoyDeployment"] == {"replicas": 2}
-    assert proxy["kubernetes"]["envoyPDB"] == {"maxUnavailable": 1}
+    assert proxy["kubernetes"]["envoyDeployment"]["replicas"] == 2
+    assert proxy["kubernetes"]["envoyPDB"]["maxUnavailable"] == 1
     policy = charts.find_object(objects, "ClientTrafficPolicy", "ingressctl-local")["spec"]
     assert policy["headers"]["withUnderscoresAction"] == "Allow"
     assert policy["path"]["escapedSlashesAction"] == "KeepUnchanged"
     service = charts.find_object(objects, "Service", "ingressctl-ingressctl-local")
     assert 9000 in {port["port"] for port in service["spec"]["ports"]}
+
+
+@pytest.mark.parametrize(
+    ("namespace", "name"),
+    [
+        ("envoy-gateway-system", "envoy-ingressctl-ingressctl-local-37d9c5f4"),
+        (charts.NAMESPACE, "ingressctl-local"),
+    ],
+)
+def test_its_proxies_keep_the_default_name_of_either_mode_of_envoy_gateway(namespace, name):
+    gateway = {**ENVOY_GATEWAY["gatewayResource"], "proxyNamespace": namespace}
+    objects = charts.render({**ENVOY_GATEWAY, "gatewayResource": gateway})
+    proxy = charts.find_object(objects, "EnvoyProxy", "ingressctl-local")["spec"]["provider"]
+    settings = proxy["kubernetes"]
+    assert settings.pop("useListenerPortAsContainerPort") is False
+    kinds = ("Service", "ServiceAccount", "Deployment", "Hpa", "PDB")
+    names = {field: value["name"] for field, value in settings.items()}
+    assert names == {f"envoy{kind}": name for kind in kinds}

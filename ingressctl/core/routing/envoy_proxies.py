@@ -1,15 +1,24 @@
-"""Read the EnvoyProxy settings that decide who can reach a Gateway's pods."""
+"""Read the EnvoyProxy settings that decide who can reach a Gateway's pods, and their names."""
 
 import hashlib
 from typing import NamedTuple
 
-from ingressctl.api.formats.mappings import get_mapping
+from ingressctl.api.formats.mappings import get_mapping, get_text, list_items
+from ingressctl.api.formats.merge_patch import apply_merge_patch
 from ingressctl.api.kinds import ENVOY_GATEWAY_GROUP
 from ingressctl.api.refs import Kind, Raw, Ref, ref_of
 from ingressctl.core.kinds import GATEWAY, SERVICE
 from ingressctl.core.snapshot import Reader
 
 ENVOY_PROXY: Kind = (ENVOY_GATEWAY_GROUP, "EnvoyProxy")
+NAMED_KINDS = {
+    "envoyService": "Service",
+    "envoyDeployment": "Deployment",
+    "envoyDaemonSet": "DaemonSet",
+    "envoyHpa": "HorizontalPodAutoscaler",
+    "envoyPDB": "PodDisruptionBudget",
+}
+"""The kinds of object that each Gateway needs for itself, by their field in an EnvoyProxy."""
 
 _DEFAULT_NAMESPACE = "envoy-gateway-system"
 _MAX_READABLE_NAME = 48
@@ -28,18 +37,57 @@ class Exposure(NamedTuple):
 
 def read_exposure(gateway: Raw, reader: Reader) -> Exposure | None:
     """Return how a Gateway is exposed, or None if the input lacks an object that decides it."""
-    name = str(get_mapping(gateway, "spec").get("gatewayClassName"))
+    spec = _merge_parameters(gateway, reader)
+    if spec is None:
+        return None
+    is_merged = spec.get("mergeGateways") is True
+    class_name = get_text(gateway, "spec", "gatewayClassName")
+    owner = class_name if is_merged else "/".join(ref_of(gateway)[2:])
+    service = get_mapping(spec, "provider", "kubernetes", "envoyService")
+    return _build_exposure(service, owner, is_merged=is_merged)
+
+
+def read_own_settings(gateway: Raw, reader: Reader) -> Raw:
+    """Return the Kubernetes settings of a Gateway's own proxies. Empty if merged or unknown."""
+    spec = _merge_parameters(gateway, reader) or {}
+    return {} if spec.get("mergeGateways") else get_mapping(spec, "provider", "kubernetes")
+
+
+def list_names(settings: Raw) -> dict[str, str]:
+    """Return the names that Kubernetes settings choose, by their field in `NAMED_KINDS`."""
+    names = {field: _get_name(get_mapping(settings, field)) for field in NAMED_KINDS}
+    return {field: name for field, name in names.items() if name}
+
+
+def has_host_ports(settings: Raw) -> bool:
+    """Return whether a patch in Kubernetes settings makes the proxies listen on their nodes."""
+    for field in ("envoyDeployment", "envoyDaemonSet"):
+        pod = get_mapping(settings, field, "patch", "value", "spec", "template", "spec")
+        ports = (
+            port for item in list_items(pod, "containers") for port in list_items(item, "ports")
+        )
+        if pod.get("hostNetwork") or any(port.get("hostPort") for port in ports):
+            return True
+    return False
+
+
+def _get_name(settings: Raw) -> str:
+    return get_text(settings, "patch", "value", "metadata", "name") or get_text(settings, "name")
+
+
+def _merge_parameters(gateway: Raw, reader: Reader) -> Raw | None:
+    """Return the EnvoyProxy spec that applies to a Gateway, or None if the input lacks a part."""
+    name = get_text(gateway, "spec", "gatewayClassName")
     gateway_class = reader.get(Ref(GATEWAY[0], "GatewayClass", "", name))
     infrastructure = get_mapping(gateway, "spec", "infrastructure")
     own = _load_parameters(infrastructure, ref_of(gateway).namespace, reader)
     shared = gateway_class and _load_parameters(get_mapping(gateway_class, "spec"), "", reader)
     if own is None or shared is None:
         return None
-    if shared.get("mergeGateways") is True:
-        return _build_exposure(_get_service(shared), name, is_merged=True)
-    inherited = shared if not own or own.get("mergeType") not in (None, "Replace") else {}
-    service = {**_get_service(inherited), **_get_service(own)}
-    return _build_exposure(service, "/".join(ref_of(gateway)[2:]), is_merged=False)
+    if shared.get("mergeGateways") is True or not own:
+        return shared
+    inherited = {} if own.get("mergeType") in (None, "Replace") else shared
+    return apply_merge_patch(inherited, {**own, "mergeGateways": False})  # only a class can merge
 
 
 def _build_exposure(service: Raw, owner: str, *, is_merged: bool) -> Exposure:
@@ -49,13 +97,14 @@ def _build_exposure(service: Raw, owner: str, *, is_merged: bool) -> Exposure:
     """
     readable = owner.replace("/", "-")[:_MAX_READABLE_NAME].removesuffix("-")
     digest = hashlib.sha256(owner.encode(errors="replace")).hexdigest()[:8]
-    name = str(service.get("name") or f"envoy-{readable}-{digest}")
-    patch = str(get_mapping(service, "patch").get("value"))
+    name = _get_name(service) or f"envoy-{readable}-{digest}"
+    patched = get_mapping(service, "patch", "value", "spec")
     return Exposure(
         str(service.get("type") or "LoadBalancer"),
         is_merged,
         Ref(*SERVICE, _DEFAULT_NAMESPACE, name),
-        is_patched=any(word in patch for word in ("externalIPs", "LoadBalancer", "NodePort")),
+        is_patched=bool(patched.get("externalIPs"))
+        or patched.get("type") not in (None, "ClusterIP"),
     )
 
 
@@ -68,7 +117,3 @@ def _load_parameters(holder: Raw, namespace: str, reader: Reader) -> Raw | None:
         Ref(*ENVOY_PROXY, namespace or str(ref.get("namespace")), str(ref.get("name")))
     )
     return obj and get_mapping(obj, "spec")
-
-
-def _get_service(spec: Raw) -> Raw:
-    return get_mapping(spec, "provider", "kubernetes", "envoyService")

@@ -22,6 +22,7 @@ from ingressctl.plan.checks.infrastructure import (
     gateways,
     installation,
     listeners,
+    shared_proxies,
 )
 from ingressctl.plan.checks.routes import (
     backend_refs,
@@ -47,6 +48,7 @@ _TOPOLOGY_CHECKS: tuple[Check, ...] = (
     gateways.check,
     gateway_features.check,
     gateway_quotas.check,
+    shared_proxies.check,
     shadowing.check,
     backends.check,
     backend_refs.check,

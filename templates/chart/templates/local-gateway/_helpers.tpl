@@ -4,11 +4,14 @@ Istio get one, because another implementation could give a second Gateway a publ
 */}}
 {{- define "ingressctl.localGateway.api" -}}
 {{- $ingress := include "ingressctl.localGateway.kserveIngress" . | fromJson -}}
+{{- $name := printf "%s-local" (include "ingressctl.gatewayResource.name" . | trunc 57) -}}
+{{- $namespace := include (.Values.configuration.create | ternary "ingressctl.gatewayNamespace" "ingressctl.configNamespace") . -}}
+{{- $installed := include "ingressctl.localGateway.installed" (list . "gateway.networking.k8s.io/v1/Gateway" $namespace $name) | fromJson -}}
 {{- $className := "" -}}
 {{- if include "ingressctl.gatewayResource.has" (list . "gateway_api") -}}
 {{- $className = .Values.gatewayResource.className -}}
-{{- else if and (include "ingressctl.localGateway.isLackedByKServe" .) (has "gateway_api" .Values.providers) -}}
-{{- $className = .Values.gatewayResource.className -}}
+{{- else if and (include "ingressctl.localGateway.isNeededBesideKServe" (list . $installed)) (has "gateway_api" .Values.providers) -}}
+{{- $className = .Values.gatewayResource.className | default (dig "spec" "gatewayClassName" "" $installed) -}}
 {{- if and (not $className) (or $ingress.enableGatewayApi (eq .Values.provider "gateway_api")) (contains "/" ($ingress.kserveIngressGateway | default "")) -}}
 {{- $public := include "ingressctl.localGateway.lookup" (list . "gateway.networking.k8s.io/v1/Gateway" (dir $ingress.kserveIngressGateway) (base $ingress.kserveIngressGateway)) | fromJson -}}
 {{- $className = dig "spec" "gatewayClassName" "" $public -}}
@@ -19,8 +22,6 @@ Istio get one, because another implementation could give a second Gateway a publ
 {{- $usual := dict "eg" "gateway.envoyproxy.io/gatewayclass-controller" "istio" "istio.io/gateway-controller" -}}
 {{- $controller := dig "spec" "controllerName" (get $usual $className) $class -}}
 {{- $isNamed := eq (.Values.configuration.ingress.gatewayImplementation | default "") "envoy-gateway" -}}
-{{- $name := printf "%s-local" (include "ingressctl.gatewayResource.name" . | trunc 57) -}}
-{{- $namespace := include (.Values.configuration.create | ternary "ingressctl.gatewayNamespace" "ingressctl.configNamespace") . -}}
 {{- $found := dict "name" $name "namespace" $namespace "className" $className -}}
 {{- $watched := .Values.namespaces | default (list $namespace .Values.gatewayResource.proxyNamespace) -}}
 {{- $hasOther := .Values.configuration.ingress.localGateway | default (printf "%s/%s" $namespace $name) | ne (printf "%s/%s" $namespace $name) -}}
@@ -31,11 +32,15 @@ Istio get one, because another implementation could give a second Gateway a publ
 {{- if eq (get $parameters "kind") "EnvoyProxy" -}}
 {{- $proxy = include "ingressctl.localGateway.lookup" (list . "gateway.envoyproxy.io/v1alpha1/EnvoyProxy" (get $parameters "namespace") $parameters.name) | fromJson | dig "spec" dict -}}
 {{- end -}}
+{{- $isClassKnown := not (or (empty $class) (and $parameters (empty $proxy))) -}}
 {{- $home := .Values.gatewayResource.proxyNamespace -}}
 {{- $hasHome := or (not $class) (include "ingressctl.localGateway.lookup" (list . "v1/Namespace" "" $home) | fromJson) -}}
-{{- if or (include "ingressctl.serving.envoyGateways" .) (and $isWanted $hasHome (has $home $watched) (not $proxy.mergeGateways)) -}}
+{{- $inherited := dig "provider" "kubernetes" dict $proxy -}}
+{{- /* One that is installed has callers, so it stays, and overrides what the class patches. */ -}}
+{{- $isSafe := and (not $proxy.mergeGateways) (or $installed (not (include "ingressctl.localGateway.mayBeExposed" $inherited))) -}}
+{{- if or (include "ingressctl.serving.envoyGateways" .) (and $isWanted $hasHome (has $home $watched) $isSafe) -}}
 {{- $service := printf "%s-local" (include "ingressctl.outsideName" . | trunc 56 | trimSuffix "-") -}}
-{{- merge $found (dict "implementation" "envoy-gateway" "service" $service "host" (printf "%s.%s.%s" $service $home (include "ingressctl.serviceDomain" .)) "inherited" (dig "provider" "kubernetes" dict $proxy)) | toJson -}}
+{{- merge $found (dict "implementation" "envoy-gateway" "service" $service "host" (printf "%s.%s.%s" $service $home (include "ingressctl.serviceDomain" .)) "inherited" $inherited "isClassKnown" $isClassKnown) | toJson -}}
 {{- end -}}
 {{- else if and $isWanted (eq $controller $usual.istio) -}}
 {{- merge $found (dict "implementation" "istio" "host" (printf "%s-%s.%s.%s" $name $className $namespace (include "ingressctl.serviceDomain" .))) | toJson -}}
@@ -46,29 +51,45 @@ Istio get one, because another implementation could give a second Gateway a publ
 {{/* The Istio Gateway for cluster-local hosts, or nothing. Its Service must be beside Istio's pods. */}}
 {{- define "ingressctl.localGateway.istio" -}}
 {{- $selector := .Values.gatewayResource.selector | default (dict "istio" "ingressgateway") -}}
+{{- $name := printf "%s-local" (include "ingressctl.outsideName" . | trunc 57) -}}
+{{- $installed := include "ingressctl.localGateway.installed" (list . "networking.istio.io/v1/Gateway" (include "ingressctl.configNamespace" .) $name) | fromJson -}}
 {{- if include "ingressctl.gatewayResource.has" (list . "istio") -}}
 {{- if or .Values.knativeServing.enabled (and .Values.localGateway.create .Values.gatewayResource.namespace) -}}
 {{- merge (include "ingressctl.serving.istioLocalGateway" . | fromYaml) (dict "selector" $selector) | toJson -}}
 {{- end -}}
-{{- else if and (include "ingressctl.localGateway.isLackedByKServe" .) (has "istio" .Values.providers) (not (include "ingressctl.localGateway.api" .)) -}}
+{{- else if and (include "ingressctl.localGateway.isNeededBesideKServe" (list . $installed)) (has "istio" .Values.providers) (not (include "ingressctl.localGateway.api" .)) -}}
 {{- $namespace := .Values.gatewayResource.namespace | default "istio-system" -}}
 {{- $public := include "ingressctl.localGateway.lookup" (list . "v1/Service" $namespace "istio-ingressgateway") | fromJson -}}
 {{- if and (or $public .Values.gatewayResource.namespace) (has $namespace (.Values.namespaces | default (list $namespace))) -}}
-{{- $name := printf "%s-local" (include "ingressctl.outsideName" . | trunc 57) -}}
 {{- $selector = .Values.gatewayResource.selector | default (dig "spec" "selector" $selector $public) -}}
 {{- dict "name" $name "namespace" (include "ingressctl.configNamespace" .) "serviceNamespace" $namespace "selector" $selector "service" (printf "%s.%s.%s" $name $namespace (include "ingressctl.serviceDomain" .)) | toJson -}}
 {{- end -}}
 {{- end -}}
 {{- end -}}
 
-{{/* "true" if the release writes routes under KServe's ConfigMap, which names no gateway that exists. */}}
-{{- define "ingressctl.localGateway.isLackedByKServe" -}}
-{{- $writesAliases := and (has "routes" .Values.write) (not .Values.dryRun) (ne .Values.compat "kserve") -}}
-{{- if and .Values.localGateway.create .Values.beside $writesAliases (not .Values.configuration.create) -}}
-{{- $host := (include "ingressctl.localGateway.kserveIngress" . | fromJson).localGatewayService | default "" | splitList "." -}}
-{{- $exists := and (gt (len $host) 1) (include "ingressctl.localGateway.lookup" (list . "v1/Service" (index $host 1) (first $host)) | fromJson) -}}
-{{- if not $exists }}true{{ end -}}
+{{/*
+"true" if a release that writes routes under KServe's ConfigMap needs a local gateway of its own: it
+has one already, or the ConfigMap names none that exists. The argument is (list ROOT INSTALLED).
+
+A dry run creates none, but must not delete one, since aliases still lead to it. So a dry run that
+cannot read the cluster renders it too.
+*/}}
+{{- define "ingressctl.localGateway.isNeededBesideKServe" -}}
+{{- $root := first . -}}
+{{- $values := $root.Values -}}
+{{- $writesAliases := and (has "routes" $values.write) (ne $values.compat "kserve") -}}
+{{- if and $values.localGateway.create $writesAliases (not $values.configuration.create) -}}
+{{- $ingress := include "ingressctl.localGateway.kserveIngress" $root | fromJson -}}
+{{- $host := $ingress.localGatewayService | default "" | splitList "." -}}
+{{- $exists := and (gt (len $host) 1) (include "ingressctl.localGateway.lookup" (list $root "v1/Service" (index $host 1) (first $host)) | fromJson) -}}
+{{- if or (last .) (and $values.beside (not $exists) (not (and $values.dryRun $ingress))) }}true{{ end -}}
 {{- end -}}
+{{- end -}}
+
+{{/* Like ingressctl.localGateway.lookup, but {} for an object that is not this release's. */}}
+{{- define "ingressctl.localGateway.installed" -}}
+{{- $object := include "ingressctl.localGateway.lookup" . | fromJson -}}
+{{- include "ingressctl.isForeign" (dict "root" (first .) "object" $object) | empty | ternary $object dict | toJson -}}
 {{- end -}}
 
 {{/* The key `ingress` of KServe's ConfigMap. */}}
@@ -116,10 +137,41 @@ A stored object as JSON, or {} if it is missing or may not be read. The argument
 {{- range $provider, $helper := dict "istio" "ingressctl.localGateway.istio" "gateway_api" "ingressctl.localGateway.api" -}}
 {{- $kept := include $helper $ | default "{}" | fromJson -}}
 {{- range $candidate := without (compact (uniq $candidates)) (printf "%v/%v" $kept.namespace $kept.name) -}}
-{{- $gateway := include "ingressctl.localGateway.lookup" (list $ (get $kinds $provider) (dir $candidate) (base $candidate)) | fromJson -}}
-{{- if and $gateway (not (include "ingressctl.isForeign" (dict "root" $ "object" $gateway))) -}}
-{{- with include "ingressctl.storedRoutes" (dict "root" $ "provider" $provider "gateway" $candidate) | regexFind `\S+-incluster\b` -}}
-{{- fail (printf "this upgrade would delete the cluster-local Gateway %s, which still serves %s. Keep localGateway.create and gatewayResource as they are until its aliases have moved. To delete it anyway, add --set 'allowRemoval={gatewayResource}'" $candidate .) -}}
+{{- if include "ingressctl.localGateway.installed" (list $ (get $kinds $provider) (dir $candidate) (base $candidate)) | fromJson -}}
+{{- $routes := include "ingressctl.storedRoutes" (dict "root" $ "provider" $provider "gateway" $candidate) | splitList " " | compact -}}
+{{- with include "ingressctl.localGateway.aliasCalls" (dict "root" $ "routes" $routes) | splitList "\n" | compact -}}
+{{- $problem := printf "this upgrade would delete the cluster-local Gateway %s, through which %s" $candidate (first .) -}}
+{{- $remedy := "Keep localGateway.create and gatewayResource as they are, or first make the edits that `ingressctl check --setup kserve` prints" -}}
+{{- fail (printf "%s. %s. To delete it anyway, add --set 'allowRemoval={gatewayResource}'" $problem $remedy) -}}
+{{- end -}}
+{{- end -}}
+{{- end -}}
+{{- end -}}
+{{- end -}}
+
+{{/*
+One line for each known call of an alias whose route is in `routes`, a list of KIND/NAMESPACE/NAME.
+A service that publishes its alias, or asks for it with the annotation, stands for its clients.
+*/}}
+{{- define "ingressctl.localGateway.aliasCalls" -}}
+{{- $aliases := list -}}
+{{- range .routes }}{{ $aliases = append $aliases (printf "%s.%s" (base .) (base (dir .))) }}{{ end -}}
+{{- $kinds := list "serving.kserve.io/v1beta1/InferenceService" "serving.kserve.io/v1alpha1/InferenceGraph" "serving.knative.dev/v1beta1/DomainMapping" "apps/v1/Deployment" "apps/v1/StatefulSet" -}}
+{{- range $kind := $kinds -}}
+{{- if and $aliases (or (hasPrefix "apps/" $kind) ($.root.Capabilities.APIVersions.Has $kind)) -}}
+{{- range $namespace := $.root.Values.namespaces | default (list "") -}}
+{{- range $object := (lookup (dir $kind) (base $kind) $namespace "").items -}}
+{{- $meta := $object.metadata -}}
+{{- $caller := printf "%s %s/%s" (base $kind) $meta.namespace $meta.name -}}
+{{- $pattern := `[a-z0-9-]+-incluster(\.[a-z0-9-]+)?` -}}
+{{- range regexFindAll $pattern (toJson $object.spec) -1 -}}
+{{- $host := contains "." . | ternary . (printf "%s.%s" . $meta.namespace) -}}
+{{- if has $host $aliases }}{{ printf "%s calls %s\n" $caller $host }}{{ end -}}
+{{- end -}}
+{{- $own := printf "%s-incluster.%s" $meta.name $meta.namespace -}}
+{{- $isRequested := has (dig "annotations" "ingressctl.dev/split-in-cluster" "" $meta | lower) (list "true" "gateway") -}}
+{{- $isPublished := dig "status" "address" dict $object | toJson | contains $own -}}
+{{- if and (has $own $aliases) (or $isRequested $isPublished) }}{{ printf "the clients of %s call %s\n" $caller $own }}{{ end -}}
 {{- end -}}
 {{- end -}}
 {{- end -}}

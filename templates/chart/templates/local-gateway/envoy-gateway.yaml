@@ -14,18 +14,12 @@ metadata:
   labels:
     {{- $labels | nindent 4 }}
 spec:
-  # Inherit everything else, such as resources, from the GatewayClass.
+  # Inherit everything else, such as the image and resources, from the GatewayClass.
   mergeType: JSONMerge
   provider:
     type: Kubernetes
     kubernetes:
-      envoyService: {type: ClusterIP}
-      {{- if not (or $local.inherited.envoyHpa $local.inherited.envoyDaemonSet) }}
-      envoyDeployment: {replicas: {{ max .Values.localGateway.replicas (dig "envoyDeployment" "replicas" 1 $local.inherited) }}}
-      {{- end }}
-      {{- if not (or $local.inherited.envoyPDB $local.inherited.envoyDaemonSet) }}
-      envoyPDB: {maxUnavailable: 1}
-      {{- end }}
+      {{- include "ingressctl.localGateway.envoyProxy" (dict "root" . "local" $local) | nindent 6 }}
 ---
 apiVersion: gateway.networking.k8s.io/v1
 kind: Gateway

@@ -26,14 +26,32 @@ metadata:
   namespace: {{ $local.namespace }}
   labels:
     {{- include "ingressctl.labels" (dict "root" . "component" "gateway-resource") | nindent 4 }}
+# Istio applies these patches after the defaults of the GatewayClass, which are meant for public
+# Gateways. So they set or clear whatever decides how the pods are reached.
 data:
   deployment: |
-    spec: {replicas: {{ .Values.localGateway.replicas }}}
-  podDisruptionBudget: |
-    spec: {maxUnavailable: 1}
-  service: |
     spec:
+      replicas: {{ .Values.localGateway.replicas }}
+      template:
+        spec:
+          hostNetwork: null
+          containers:
+          - name: istio-proxy
+            ports:
+            - {$patch: replace}
+            - {name: metrics, containerPort: 15020, protocol: TCP}
+            - {name: status-port, containerPort: 15021, protocol: TCP}
+            - {name: http-envoy-prom, containerPort: 15090, protocol: TCP}
+  podDisruptionBudget: |
+    spec: {maxUnavailable: 1, minAvailable: null}
+  service: |
+    metadata: {annotations: null}
+    spec:
+      $retainKeys: [type, ports, selector, ipFamilies, ipFamilyPolicy]
+      type: ClusterIP
       ports:
-      - {name: http, port: 80}
+      - {$patch: replace}
+      - {name: status-port, port: 15021, appProtocol: tcp}
+      - {name: http, port: 80, appProtocol: http}
       {{- include "ingressctl.localGateway.grpcPorts" (dict "root" . "target" 80) | trim | nindent 6 }}
 {{- end }}

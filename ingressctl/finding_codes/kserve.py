@@ -185,7 +185,7 @@ take an HTTPRoute with additional hosts to be up to date, and up to 0.20 one wit
 or backends. That route keeps its weights, and fails requests once one of its backends is deleted.
 
 Example: ingressctl is uninstalled while a canary has 50%. KServe leaves that split in the
-HTTPRoute, and the routes of the tags stay behind.
+HTTPRoute, and the routes of the tags and the alias stay behind.
 
 Fix: Run the command in the `help` line. docs/install/from-kserve.md has the complete way back.
 """

@@ -217,6 +217,23 @@ spec:
 Fix: Remove the argument, so that the right host is filled in, or set it to the host in the message.
 """
 
+ALIAS_NOT_CREATED = define(
+    "IC3619",
+    "error",
+    "nothing creates the alias",
+    "{caller} calls the alias {alias}, which nothing creates or maintains: {reason}",
+    "{remedy}",
+)
+"""Cause: A transformer, explainer, graph, DomainMapping, route or workload names the alias
+`NAME-incluster`. Only ingressctl's controller creates that Service, when it writes the routes.
+Without it, the calls fail. With `--setup kserve`, `check` therefore lists every caller of an alias.
+
+Example: A transformer has `--predictor_host=iris-incluster.demo` on a cluster with only KServe.
+
+Fix: Make the edit in the `help` line, after which the caller reaches only the stable predictor. Or
+let ingressctl take over the routes first, as docs/install/from-kserve.md describes.
+"""
+
 NETWORK_POLICY_BLOCKS = define(
     "IC3610",
     "warning",

@@ -162,3 +162,24 @@ def test_assumed_defaults_copy_no_model_format_to_the_routes():
     )
     assert "kind: VirtualService" in rendered.out
     assert "modelFormat: sklearn" not in rendered.out
+
+
+@pytest.mark.parametrize("labels", [{}, {"networking.kserve.io/visibility": "cluster-local"}])
+def test_check_reports_the_alias_that_ingressctl_has_left(cluster, labels):
+    cluster.find("InferenceService")["metadata"]["labels"] = labels
+    route = copy.deepcopy(cluster.find("HTTPRoute"))
+    route["metadata"] |= {"name": "iris-incluster", "uid": "2"}
+    route["spec"]["hostnames"] = ["iris-incluster.default"]
+    alias = {"apiVersion": "v1", "kind": "Service", "metadata": {**route["metadata"], "uid": "3"}}
+    cluster.objects += (route, {**alias, "spec": {"type": "ExternalName", "externalName": "a.b"}})
+    output = cluster.run("check")
+    assert output.count("kubectl delete httproute iris-incluster -n default") == 1
+    assert "kubectl delete service iris-incluster -n default" in output
+
+
+def test_check_reports_an_address_that_ingressctl_has_moved_to_the_alias(cluster):
+    address = {"url": "http://iris-incluster.default.svc.cluster.local"}
+    cluster.find("InferenceService")["status"]["address"] = address
+    output = cluster.run("check", "--setup", "kserve")
+    assert "[IC3619]" in output
+    assert "--overwrite ingressctl.dev/split-in-cluster=false" in output

@@ -11,11 +11,12 @@ from datetime import datetime
 from ingressctl.api.formats.mappings import get_mapping, get_text
 from ingressctl.api.formats.network import urls
 from ingressctl.api.kserve import inferencegraphs
+from ingressctl.api.kserve.derived_names import ALIAS_SUFFIX
 from ingressctl.api.kserve.releases import NO_FEATURES
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, kind_of, owner_of, ref_of, uid_of
 from ingressctl.core.drift import managed_fields
-from ingressctl.core.kinds import CONFIG_MAP, HTTP_ROUTE
+from ingressctl.core.kinds import CONFIG_MAP, HTTP_ROUTE, SERVICE
 from ingressctl.core.provider import Provider
 from ingressctl.core.provider_support.extensions import get_format
 from ingressctl.core.results.outcome import Finding
@@ -51,7 +52,8 @@ def correct(
     for step in running:
         service = base.get(step.ref) or {}
         stored = stored_routes.list_objects(owner_of(service), base)
-        findings: list[Finding] = []
+        aliases = _list_alias_objects(service, stored, base)
+        findings = [_report_leftover(step.ref, ref) for ref in aliases]
         if difference := _find_difference(service, unchanged.get(step.ref, step), stored, base):
             current = simulation.snapshot.get(step.ref) or service
             restored += (*stored, {**current, "status": service["status"]})
@@ -68,7 +70,8 @@ def correct(
                 if route and _is_frozen(desired, route, base, settings):
                     restored.append(route)
                     findings.append(_report_frozen(step.ref, desired, route, base))
-            findings += _report_abandoned(service, unchanged.get(step.ref, step), stored, base)
+            others = [obj for obj in stored if ref_of(obj) not in aliases]
+            findings += _report_abandoned(service, unchanged.get(step.ref, step), others, base)
         if findings:
             outcome = replace(step.outcome, findings=(*step.outcome.findings, *findings))
             steps[step.ref] = replace(step, outcome=outcome)
@@ -221,15 +224,28 @@ def _report_abandoned(
         route = ref_of(obj)
         if route in generated or route.name in removed or needed & _list_hosts(obj, base):
             continue
-        yield Finding.of(
-            codes.ROUTE_NOT_UPDATED,
-            unchanged.ref,
-            route,
-            route=f"{route.kind} {route.name}",
-            reason="it generates no route of that name",
-            remedy=f"once no client depends on it, run kubectl delete {route.kind.lower()} "
-            f"{route.name} -n {route.namespace}",
-        )
+        yield _report_leftover(unchanged.ref, route)
+
+
+def _list_alias_objects(service: Raw, stored: Iterable[Raw], base: Reader) -> list[Ref]:
+    """Return the Service and the routes of the alias that ingressctl has given a service."""
+    own = ref_of(service)
+    name = f"{own.name}{ALIAS_SUFFIX}"
+    alias = base.get(Ref(*SERVICE, own.namespace, name))
+    objects = (*stored, alias) if alias and owner_of(service).controls(alias) else stored
+    return [ref for ref in map(ref_of, objects) if ref.name in (name, f"{name}-mesh")]
+
+
+def _report_leftover(service: Ref, ref: Ref) -> Finding:
+    return Finding.of(
+        codes.ROUTE_NOT_UPDATED,
+        service,
+        ref,
+        route=f"{ref.kind} {ref.name}",
+        reason="it generates no route of that name",
+        remedy=f"once no client depends on it, run kubectl delete {ref.kind.lower()} "
+        f"{ref.name} -n {ref.namespace}",
+    )
 
 
 def _list_hosts(route: Raw, reader: Reader) -> set[str]:

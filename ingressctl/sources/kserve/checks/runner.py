@@ -24,6 +24,7 @@ from ingressctl.sources.kserve.checks.platform import (
 )
 from ingressctl.sources.kserve.checks.rollout_plans import comparisons, rollouts, stranded_services
 from ingressctl.sources.kserve.checks.traffic_splits import (
+    alias_callers,
     canaries,
     in_cluster_split,
     predictor_hosts,
@@ -63,6 +64,7 @@ _CHECKS = (
     class_hosts.check,
     https.check,
     predictor_hosts.check,
+    alias_callers.check,
     container_ports.check,
     refused_specs.check,
     renames.check,

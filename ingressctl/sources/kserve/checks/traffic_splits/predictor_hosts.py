@@ -18,6 +18,7 @@ from ingressctl.core.results.outcome import Finding
 from ingressctl.core.routing import mesh_proxies
 from ingressctl.finding_codes import codes
 from ingressctl.sources.kserve.checks.context import KServeContext
+from ingressctl.sources.kserve.checks.traffic_splits import alias_callers
 from ingressctl.sources.kserve.inferenceservice.alias import alias_policies
 
 
@@ -27,6 +28,8 @@ def check(context: KServeContext) -> Iterator[Finding]:
         for call in calls.list_calls(service.raw):
             name, host, port = call.kind, call.host, call.port
             if not host or "$" in host:  # a variable's value is unknown
+                continue
+            if _is_missing_alias(call, context):  # `alias_callers` has the fix
                 continue
             problem, may_work = _find_problem(call, service, context), False
             if not problem and _is_bare_gateway_host(call, context):
@@ -78,6 +81,14 @@ def _is_bare_gateway_host(call: Call, context: KServeContext) -> bool:
 def _is_alias(call: Call, context: KServeContext) -> bool:
     found = backends.identify_call(call, context.reader)
     return found is not None and found.role == "alias"
+
+
+def _is_missing_alias(call: Call, context: KServeContext) -> bool:
+    found = backends.identify_call(call, context.reader)
+    if found is None or found.role != "alias":
+        return False
+    owners = (service for service in context.services if service.ref == found.owner)
+    return any(not alias_callers.is_created(owner, context) for owner in owners)
 
 
 def _find_problem(call: Call, service: InferenceService, context: KServeContext) -> str:

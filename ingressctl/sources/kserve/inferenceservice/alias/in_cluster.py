@@ -144,7 +144,8 @@ def find_gateway(
     service: InferenceService, reader: Reader, mode: str = "Standard"
 ) -> LocalGateway | Obstacle:
     """Return the gateway that could serve the alias. Raises ConfigError."""
-    obstacle = _check_controller(service, reader) if mode == "Standard" else None
+    is_checked = mode == "Standard" or not reader.settings.controller.routes.splits_in_cluster_calls
+    obstacle = _check_controller(service, reader) if is_checked else None
     found = obstacle or local_gateway.find(service.namespace, reader, mode)
     if isinstance(found, Obstacle):
         return found

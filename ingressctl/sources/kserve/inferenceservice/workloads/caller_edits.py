@@ -1,4 +1,4 @@
-"""Write the command that points a caller at a service's alias, where the controller cannot."""
+"""Write the command that points a caller at a service's alias, or back at its predictor."""
 
 import json
 import re
@@ -14,30 +14,65 @@ from ingressctl.api.calls import Call
 from ingressctl.api.containers import PREDICTOR_HOST
 from ingressctl.api.formats.mappings import get_list, get_mapping
 from ingressctl.api.kserve.inferenceservices import InferenceService
-from ingressctl.api.refs import Raw
+from ingressctl.api.refs import Raw, Ref
+from ingressctl.core.kinds import SERVICE
 from ingressctl.core.snapshot import Reader
 from ingressctl.sources.kserve.common import domain_templates, service_urls
+from ingressctl.sources.kserve.inferenceservice import service_ports
 from ingressctl.sources.kserve.inferenceservice.alias import in_cluster
 
 _SETTING = re.compile(rf"""{PREDICTOR_HOST}[= ]+(?:"[^"]*"|'[^']*'|[^\s;&]+)""")
 
 
 def describe(caller: Call, service: InferenceService, reader: Reader) -> tuple[str, str]:
-    """Return the edit in words, for a manifest, and as a command."""
+    """Return the edit that moves a caller to the alias: in words, and as a command."""
     alias = in_cluster.get_route_name(service)
+    words, command = _describe(caller, service, alias, "", reader)
+    if caller.kind == "mapping" and not in_cluster.has_alias(service, reader):
+        # It would switch to a route that is new.
+        words = f"apply the canary at 0% to create the alias, and then {words}"
+    settings = reader.settings
+    if not (settings.beside_kserve or "workloads" in settings.write):  # the set-up may be a guess
+        words += " (only where ingressctl's controller runs)"
+    return words, command
+
+
+def describe_return(caller: Call, service: InferenceService, reader: Reader) -> tuple[str, str]:
+    """Return the edit that moves a caller of the alias to the predictor's own Service."""
+    port = _format_port(caller.port, service, reader)
+    return _describe(caller, service, service.object_name("predictor"), port, reader)
+
+
+def format_predictor_host(service: InferenceService, reader: Reader) -> str:
+    """Return the host at which any pod reaches the stable predictor without a gateway."""
+    port = _format_port(0, service, reader)
+    return f"{service.object_name('predictor')}.{service.namespace}{port}"
+
+
+def _format_port(called: int, service: InferenceService, reader: Reader) -> str:
+    """Return the predictor's ":PORT" for a caller of the alias's port, or "" for port 80."""
+    if called not in (0, service_ports.COMMON_PORT):
+        return f":{called}"
+    stored = reader.get(Ref(*SERVICE, service.namespace, service.object_name("predictor")))
+    port = service_ports.find_headless_port(stored or {})
+    return f":{port}" if port else ""
+
+
+def _describe(
+    caller: Call, service: InferenceService, name: str, port: str, reader: Reader
+) -> tuple[str, str]:
+    """Return the edit that points a caller at the Service `name`."""
     if caller.is_component:
-        host = f"{alias}.{service.namespace}"
+        host = f"{name}.{service.namespace}{port}"
         obj = service.raw if caller.ref == service.ref else reader.get_manifest(caller.ref)
         words, patch = f"set {PREDICTOR_HOST} to {host}", _patch_component(caller, obj or {}, host)
     elif caller.kind == "graph":
-        host = domain_templates.format_internal_host(service, alias, reader)
+        host = domain_templates.format_internal_host(service, name, reader) + port
         words = f"give its steps a serviceUrl at {host}"
         patch = list(_patch_steps(caller, service, host, reader))
     else:
-        words = f"set spec.ref to Service {alias}"
-        if not in_cluster.has_alias(service, reader):  # it would switch to a route that is new
-            words = f"apply the canary at 0% to create the alias, and then {words}"
-        target = {"apiVersion": "v1", "kind": "Service", "name": alias}
+        words = f"set spec.ref to Service {name}"
+        target = {"apiVersion": "v1", "kind": "Service", "name": name}
         patch = [{"op": "add", "path": "/spec/ref", "value": target}]
     ref, text = caller.ref, json.dumps(patch, separators=(",", ":"))
     command = ("patch", ref.kind.lower(), ref.name, "-n", ref.namespace, "--type=json", "-p", text)

@@ -9,6 +9,7 @@ from collections.abc import Callable
 
 from ingressctl.api import deployer_metadata
 from ingressctl.api.formats.mappings import get_mapping
+from ingressctl.api.knative.keys import LAST_APPLIED
 from ingressctl.api.kserve.inferenceservices import (
     GATEWAYS_ANNOTATION,
     KNATIVE_VISIBILITY,
@@ -20,7 +21,8 @@ from ingressctl.api.refs import Raw, ref_of
 from ingressctl.api.switches import Switch
 from ingressctl.core.snapshot import Reader
 
-_ROUTE_KEYS = frozenset({GATEWAYS_ANNOTATION, TAG_ANNOTATION, TLS_ANNOTATION})
+_ROUTE_KEYS = frozenset({GATEWAYS_ANNOTATION, TAG_ANNOTATION, TLS_ANNOTATION, LAST_APPLIED})
+"""KServe copies even kubectl's record of the last apply into the template of a graph's router."""
 _ROUTE_LABELS = frozenset({KNATIVE_VISIBILITY, KSERVE_VISIBILITY})
 _GATEWAY_KEY = re.compile(
     r"""

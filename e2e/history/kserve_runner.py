@@ -126,8 +126,25 @@ class PredictedHistory(KServeHistory):
         self._wait_until_ready(f"inferenceservice/{NAME}", f"inferencegraph/{GRAPH}")
         self._wait_for_kserve()
 
+    def _apply(self, state: State) -> None:
+        self._generations = self._read_generations()
+        super()._apply(state)
+
     def _wait(self) -> None:
+        """On a busy machine, KServe can be quiet for longer than `QUIET_SECONDS` before it acts."""
+        if self._service.mode == "Standard":
+            poll.until(
+                f"KServe has acted on the edit in {self._namespace}",
+                lambda: self._read_generations() != self._generations,
+                seconds=manifests.ROLLOUT_SECONDS,
+                interval=1,
+            )
         self._wait_for_kserve()
+
+    def _read_generations(self) -> str:
+        """Return the versions of the objects of which each Standard-mode edit changes one."""
+        fields = "-o=jsonpath={.items[*].metadata['uid','generation']}"
+        return self._bed.kubectl("get", "deployments,httproutes", "-n", self._namespace, fields)
 
 
 class AloneHistory(PredictedHistory):

@@ -103,8 +103,8 @@ def _add_other_defaults(service: Raw) -> Raw:
         _add_keys(get_mapping(spec, *path[:-1]).get(path[-1]), keys, "default")
     for name in OPTIONAL_COMPONENTS:  # an absent map differs from the empty one that it sets
         component = get_mapping(spec, name)
-        for container in list_items(component, "containers")[:1] or [component.get("art")]:
-            _add_keys(get_mapping(container).get("resources"), ("requests", "limits"), {})
+        for container in list_items(component, "containers")[:1] or [get_mapping(component, "art")]:
+            _add_keys(container.get("resources"), ("requests", "limits"), {})
     return service
 
 
@@ -125,7 +125,7 @@ def _iter_missing(obj: Raw) -> Iterator[_Field]:
 
 
 def _iter_required(path: str, predictor: Raw) -> Iterator[tuple[str, Any, str, Any]]:
-    containers = {key: predictor.get(key) for key in ("model", *FRAMEWORKS)}
+    containers: dict[str, Any] = {key: predictor.get(key) for key in ("model", *FRAMEWORKS)}
     for index, container in enumerate(list_items(predictor, "containers")):
         containers[f"containers[{index}]"] = container
     for key, container in containers.items():

@@ -23,6 +23,11 @@ SIZED = {**BARE, "resources": RESOURCES}
 NAME = "spec.canary[0].predictor.model.name"
 
 
+@pytest.fixture(autouse=True)
+def _in_empty_folder(tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+
+
 def build(blue=None, percent=20, mode="Standard", annotations=None, **spec):
     canary = {"name": "blue", **(blue or {"model": NEXT})}
     obj = service(mode, annotations, canary=[{"trafficPercent": percent, "predictor": canary}])

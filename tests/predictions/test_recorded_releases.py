@@ -26,6 +26,11 @@ STEPS = recorded_releases.list_steps()
 ADMITTED = [step for step in STEPS if not step.is_rejected]
 
 
+@pytest.fixture(autouse=True)
+def _in_empty_folder(tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+
+
 def ask(*command, step):
     """Run a command on a step's edit. The set-up and the release come from the dump."""
     write(Path("edit.json"), step.applied)

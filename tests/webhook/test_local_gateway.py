@@ -1,4 +1,4 @@
-"""The webhook judges a share by the local Gateway's real Service, which it does not cache."""
+"""The webhook judges a share by the same local Gateway as the controller."""
 
 import copy
 
@@ -25,13 +25,18 @@ def build_service():
 
 
 @pytest.mark.asyncio
+@pytest.mark.parametrize("is_marked", [False, True], ids=["configured", "marked"])
 @pytest.mark.parametrize(("service_type", "expected"), [("ClusterIP", True), ("NodePort", False)])
 async def test_a_higher_share_is_admitted_if_the_gateway_is_private(
-    server, kubeconfig, service_type, expected
+    server, kubeconfig, service_type, expected, is_marked
 ):
     gateway, host = builders.gateway(), "local-istio.kserve.svc.cluster.local"
     gateway["metadata"]["name"] = "local"
     config = builders.config(localGateway="kserve/local", localGatewayService=host)
+    if is_marked:  # as by the chart, beside KServe's default settings
+        config = builders.config()
+        gateway["metadata"]["labels"] = {"ingressctl.dev/local-gateway": "true"}
+        gateway["metadata"]["annotations"] = {"ingressctl.dev/local-gateway-service": host}
     server.put(config, gateway, build_gateway_service(service_type), build_service())
 
     def is_ready():

@@ -21,9 +21,10 @@ from ingressctl.core.kinds import (
     KNATIVE_SERVICE,
     POD,
     SECRET,
+    SERVICE,
     Resource,
 )
-from ingressctl.core.provider import Provider
+from ingressctl.core.provider import Provider, get_traits
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Snapshot
 from ingressctl.core.source.interface import Reconcile
@@ -189,11 +190,13 @@ def build_admission_config(
     """
     sources = [source for kind, source in registry.BY_KIND.items() if kind in config.sources]
     cached = registration.list_cached_resources(sources, config.settings)
-    config_maps = {
-        (CONFIG_MAP, name) for name in registration.list_config_namespaces(config.settings)
-    }
-    # These decide whether any caller can reach a canary.
-    listed = frozenset((*rbac.IN_CLUSTER_SPLIT, GATEWAY, ISTIO_GATEWAY))
+    homes = (config.settings.config_namespace, config.settings.knative_namespace)
+    config_maps = {(CONFIG_MAP, name) for name in homes}
+    # With these, the webhook finds the gateway and the policies that the controller finds.
+    policies = (
+        kind for item in config.providers.values() for kind in get_traits(item).policy_kinds
+    )
+    listed = frozenset((*rbac.IN_CLUSTER_SPLIT, *policies, GATEWAY, ISTIO_GATEWAY, SERVICE))
     return AdmissionConfig(
         options=options,
         settings=replace(config.settings, listed=listed),

@@ -11,7 +11,7 @@ from ingressctl.api import dns
 from ingressctl.api.refs import Raw, Ref
 from ingressctl.cluster.client.api_errors import ApiStatusError
 from ingressctl.cluster.client.rest import RestClient, TransportError
-from ingressctl.core.kinds import DEPLOYMENT, SERVICE
+from ingressctl.core.kinds import DEPLOYMENT
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.interface import Source
 from ingressctl.reconcile.admission import decisions
@@ -34,7 +34,7 @@ class ReferenceFetcher:
             for source in sources
             if not source.inputs.refers_to_sources
         }
-        self._uncached |= {kind: kinds.BY_IDENTITY[kind] for kind in (DEPLOYMENT, SERVICE)}
+        self._uncached[DEPLOYMENT] = kinds.BY_IDENTITY[DEPLOYMENT]
 
     async def fetch(self, obj: Raw, old: Raw | None, reader: Reader) -> list[Raw]:
         """Return the objects that the checks of `obj` look for and `reader` lacks."""

@@ -41,12 +41,7 @@ def find(gateway: Ref, reader: Reader) -> GatewayService | None:
     obj = reader.get_manifest(gateway)
     if obj is None or presence.is_complete(SERVICE, gateway.namespace, reader):
         return None
-    predicted = _predict(obj, reader)
-    if predicted is None or not uid_of(obj):
-        return predicted
-    # A stored Gateway has its Service already. The webhook lists none, but fetches one by name.
-    stored = reader.get(predicted.ref)
-    return GatewayService(predicted.ref, is_private(stored)) if stored else None
+    return None if uid_of(obj) else _predict(obj, reader)  # a stored one has its Service already
 
 
 def _predict(gateway: Raw, reader: Reader) -> GatewayService | None:
@@ -84,6 +79,12 @@ def list_marked(reader: Reader) -> list[tuple[str, str]]:
         for kind in kinds
         for obj in reader.list(kind, reader.settings.config_namespace, {LOCAL_LABEL: "true"})
     ]
+
+
+def assume_marked(reader: Reader) -> tuple[str, str]:
+    """Return the usual name and Service of the chart's local Gateway, which files do not show."""
+    host = qualify("ingressctl-ingressctl-local.envoy-gateway-system", reader)
+    return f"{reader.settings.config_namespace}/ingressctl-local", host
 
 
 def qualify(host: str, reader: Reader) -> str:

@@ -8,7 +8,7 @@ from collections.abc import Container, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Literal
 
-from ingressctl.api.formats.mappings import get_mapping, list_items
+from ingressctl.api.formats.mappings import get_mapping, get_text, list_items
 from ingressctl.api.knative import ingresses, keys
 from ingressctl.api.kserve.config import configmaps
 from ingressctl.api.model_host import lists_models
@@ -212,6 +212,9 @@ class _Discovery:
     def add_marked_gateways(self, reader: Reader) -> None:
         """Add the Gateways that are marked as local, with their Services."""
         marked = {service: name for name, service in gateway_services.list_marked(reader)}
+        name, host = gateway_services.assume_marked(reader)
+        if any(get_text(obj, "spec", "externalName") == host for obj in reader.list(SERVICE)):
+            marked.setdefault(host, name)
         self.local.update(marked.values())
         self.by_host |= marked
 

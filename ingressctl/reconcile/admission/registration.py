@@ -19,12 +19,6 @@ def is_serving_kind(kind: Kind, settings: Settings) -> bool:
     return settings.replaces_serving and kind in registry.SERVING_WEBHOOK.admission
 
 
-def list_config_namespaces(settings: Settings) -> frozenset[str]:
-    """Return the namespaces of the ConfigMaps that admission reads."""
-    knative = (settings.knative_namespace,) if settings.replaces_serving else ()
-    return frozenset((settings.config_namespace, *knative))
-
-
 def list_cached_resources(sources: Iterable[Source], settings: Settings) -> frozenset[Resource]:
     """Return the resources that admission reads, besides the configuration.
 

@@ -15,7 +15,7 @@ from ingressctl.api.kserve.config import configmaps
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, kind_of, ref_of
 from ingressctl.core import naming
-from ingressctl.core.kinds import CONFIG_MAP, GATEWAY, ISTIO_GATEWAY, SERVICE
+from ingressctl.core.kinds import CONFIG_MAP, GATEWAY, ISTIO_GATEWAY, KNATIVE_SERVICE, SERVICE
 from ingressctl.core.missing_objects import namespace_selectors, presence
 from ingressctl.core.projections import Bound
 from ingressctl.core.provider import get_traits
@@ -67,6 +67,8 @@ class Obstacle(Value, frozen=True):
     """Whether a route at the gateway would be public, so that a stored one must not stay."""
     closes_route: bool = False
     """Whether a route at the gateway may bypass a policy, so that it closes after a delay."""
+    fails_calls: bool = False
+    """Whether the calls of connections that are open at the gateway fail."""
 
 
 def find(namespace: str, reader: Reader, mode: str = "Standard") -> LocalGateway | Obstacle:
@@ -104,7 +106,8 @@ def _find(namespace: str, mode: str, reader: Reader) -> LocalGateway | Obstacle:
     found = _resolve(configured, namespace, reader)
     if isinstance(found, Obstacle):
         others = (_resolve(item, namespace, reader) for item in _list_others(provider, reader))
-        return next((other for other in others if isinstance(other, LocalGateway)), found)
+        usable = (other for other in others if isinstance(other, LocalGateway))
+        return next(usable, None) or _assume_charts(configured, reader) or found
     return found
 
 
@@ -170,8 +173,20 @@ def _has_configuration(reader: Reader) -> bool:
 
 def _may_run_knatives(ref: Ref, reader: Reader) -> bool:
     """Return whether Knative's gateway may exist, although files with KServe's settings lack it."""
-    is_usual = bool(reader.settings.beside_kserve) and _ISTIO in reader.providers
-    return is_usual and _has_configuration(reader) and not presence.is_missing(ref, reader)
+    is_usual = reader.settings.beside_kserve and _ISTIO in reader.providers
+    if not (is_usual and _has_configuration(reader)) or presence.is_missing(ref, reader):
+        return False
+    return configuration.load(reader).default_mode != "Standard" or reader.has_any(KNATIVE_SERVICE)
+
+
+def _assume_charts(configured: LocalGateway, reader: Reader) -> LocalGateway | None:
+    """Return the Gateway that the chart creates in place of KServe's default, which files lack."""
+    home = reader.settings.config_namespace
+    is_stock = reader.settings.beside_kserve and configured.name == _DEFAULTS["localGateway"]
+    has_gateway_api = GATEWAY in find_traits(configured.provider, reader).gateway_kinds
+    if not (is_stock and has_gateway_api) or presence.is_complete(GATEWAY, home, reader):
+        return None
+    return LocalGateway(*gateway_services.assume_marked(reader), configured.provider)
 
 
 def _describe_missing(ref: Ref, reader: Reader) -> Obstacle:
@@ -183,7 +198,12 @@ def _describe_missing(ref: Ref, reader: Reader) -> Obstacle:
 
 
 def _describe_exposure(cause: str) -> Obstacle:
-    return Obstacle(f"the cluster-local gateway is public: {cause}", _CONFIGURE, is_exposure=True)
+    return Obstacle(
+        f"the cluster-local gateway is public: {cause}",
+        _CONFIGURE,
+        is_exposure=True,
+        fails_calls=True,
+    )
 
 
 def _check_exposure(gateway: LocalGateway, ref: Ref, reader: Reader) -> Obstacle | None:

@@ -24,6 +24,7 @@ from e2e.pods import objects
 from e2e.pods.runtime import PodRuntime
 from e2e.terminal import Terminal
 from ingressctl.core import waits
+from ingressctl.core.routing import alias_service
 
 RATE, SAMPLE = 20, 200
 TOLERANCE = 16
@@ -203,16 +204,16 @@ class Callers:
         await asyncio.to_thread(self._shell.run, command.format(compare))
 
     async def check_fallback(self) -> None:
-        """A NetworkPolicy takes the canary's share and the alias's route, but fails no request."""
+        """A NetworkPolicy that stops the gateway takes the canary's share, but fails no request."""
         spec = {"podSelector": {}, "ingress": [{"from": [{"podSelector": {}}]}]}
         policy = self._frame("networking.k8s.io/v1", "NetworkPolicy", "own", spec)
         await asyncio.to_thread(manifests.apply, self._bed, [policy])
 
-        def is_closed() -> bool:
-            return "-incluster" not in json.dumps(self._get("httproutes"))
+        def have_followed() -> bool:
+            return alias_service.MOVED_AT not in json.dumps(self._get("services"))
 
         await asyncio.sleep(waits.DNS_SECONDS)
-        await asyncio.to_thread(client.wait_until, "the end of the aliases' routes", is_closed)
+        await asyncio.to_thread(client.wait_until, "the end of the aliases' moves", have_followed)
         await self.check_share(0)
         script = f"curl -fsS http://m-incluster.{self._namespace}{PATH} -d '{{}}'"
         call = (self._namespace, "client", "sh", "-c", script)

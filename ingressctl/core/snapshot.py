@@ -20,13 +20,13 @@ from ingressctl.api.refs import Kind as Kind  # noqa: PLC0414 - re-exported for 
 from ingressctl.api.refs import Owner, Raw, Ref, controller_of, labels_of, ref_of, without_status
 from ingressctl.core.projections import Projection
 from ingressctl.core.provider import Provider
+from ingressctl.core.results.alias_probes import AliasProbeLog
 from ingressctl.core.results.probes import ProbeLog
 from ingressctl.core.settings import Settings
 from ingressctl.core.values import Value
 
 if TYPE_CHECKING:
     from ingressctl.core.model import Route
-    from ingressctl.core.results.alias_probes import AliasProbeLog
     from ingressctl.core.results.digests import DigestLog
     from ingressctl.core.results.scaling import AutoscalerView
 
@@ -102,8 +102,8 @@ class Snapshot:
         """Whether this is a controller's cache, which has every object and in which time passes."""
         self.probes: ProbeLog | None = None
         """The controller's probe results, or None if nothing is probed."""
-        self.alias_probes: AliasProbeLog | None = None
-        """The results of the controller's requests to aliases, or None if it sends none."""
+        self.alias_probes = AliasProbeLog()
+        """The results of the controller's requests to aliases."""
         self.incomplete: frozenset[KindScope] = frozenset()
         """The group, kind and namespace (None: all) of each list that the controller lacks."""
         self.managed_since: datetime | None = None

@@ -14,7 +14,7 @@ time, which the client measures, so the clock of the controller's own node does 
 | No gateway forwards to the second hop | The last write of a route | `LINGER_SECONDS` |
 | Envoy Gateway enforces a SecurityPolicy | The creation of its first route | `DRAIN_SECONDS` |
 | DNS caches drop a previous ingress class | The KIngress's Ready condition | `DNS_SECONDS` |
-| DNS caches drop an alias's previous gateway | The alias's last write | `DNS_SECONDS` |
+| DNS caches drop an alias's previous target | The alias's record of its move | `DNS_SECONDS` |
 | A graph's old routers have reloaded it | The last write of its ConfigMap | `MOUNT_SECONDS` |
 | A handover gives up on missing pods | The condition TrafficSettled | `HANDOVER_SECONDS` |
 """
@@ -28,7 +28,7 @@ from ingressctl.api.switches import Switch
 from ingressctl.core.drift import managed_fields
 from ingressctl.core.provider_support.extensions import get_format
 from ingressctl.core.snapshot import Reader
-from ingressctl.core.status import conditions
+from ingressctl.core.status import conditions, workload_progress
 
 TRUNCATION_SECONDS = 1.0
 """Kubernetes truncates timestamps to whole seconds, so an event may be this much more recent."""
@@ -96,6 +96,16 @@ def wait_for_settling(since: datetime | None, reader: Reader, now: datetime) -> 
     remaining = compute_settling(reader.snapshot.settle, since, now)
     reader.requeue_after(remaining)
     return bool(remaining)
+
+
+def wait_for_update(workload: Raw, reader: Reader, now: datetime) -> bool:
+    """Return whether pods of an earlier template may still serve.
+
+    They do so for a moment after the status has stopped counting them.
+    """
+    if workload_progress.may_serve_earlier_template(workload):
+        return True
+    return wait_for_settling(workload_progress.get_finish_time(workload), reader, now)
 
 
 def compute_since_write(routes: Iterable[Raw], settle: float, now: datetime) -> float:

@@ -94,7 +94,7 @@ def translate(restricted: Restricted, reader: Reader, now: datetime) -> Translat
     """
     built, served = restricted.built, restricted.served
     output = _emit(served.outcome, built.policy, reader)
-    output = replace(output, objects=tuple(map(alias_service.omit_probe_result, output.objects)))
+    output = replace(output, objects=tuple(map(alias_service.omit_records, output.objects)))
     if built.policy.translator is Translator.PROVIDER:  # a source validates what it translates
         is_own = reader.settings.controller.routes.has_exact_simulation
         output = validate_output(output) if is_own else validate_prediction(output)

@@ -44,6 +44,15 @@ roles:
     - apiGroups: [serving.kserve.io]
       resources: [inferencegraphs/finalizers]
       verbs: [update]
+  - when: [writes, routes]
+    namespaced: true
+    rules:
+    - apiGroups: [serving.kserve.io]
+      resources: [inferenceservices]
+      verbs: [patch]
+    - apiGroups: [serving.kserve.io]
+      resources: [inferencegraphs]
+      verbs: [patch]
   - when: [pods]
     namespaced: true
     rules:

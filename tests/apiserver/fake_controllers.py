@@ -31,8 +31,8 @@ async def run(server: ApiServer) -> AsyncIterator[None]:
 
 
 async def _answer_probe(probe):
-    """Stand in for a gateway and for model pods, which answer an alias's probe alike."""
-    return [Response(200)] * (1 + len(probe.backends))
+    """Stand in for a gateway and for model pods, which let an alias pass its probe."""
+    return [Response(200)] * (1 + len(probe.backends)) if probe.backends else [Response(302)]
 
 
 async def _reconcile_forever(server: ApiServer) -> None:

@@ -1,7 +1,13 @@
-"""Follow a request through the gateways, Services and pods as they are at this moment."""
+"""Follow a request through the gateways, Services and pods as they are at this moment.
 
-from collections import Counter
+Transformers and routers are busy, so each pod keeps its connections open. They stay where the alias
+led when they were opened, until that peer is gone.
+"""
+
+from collections import defaultdict
+from dataclasses import dataclass
 from typing import NamedTuple
+from weakref import WeakSet
 
 from ingressctl.api.comparison.responses import Response
 from ingressctl.api.knative import ingresses, keys
@@ -50,6 +56,24 @@ class _Message(NamedTuple):
         return [Answer(self.share, status, text, missed=missed)]
 
 
+@dataclass(eq=False)
+class Connection:
+    """A client's connection to a host. `peer` is the Service behind it, if the host is an alias."""
+
+    host: str
+    service: Ref
+    peer: Ref | None = None
+
+
+def _group_alike(serving):
+    """Group the pods that run the same program over the same connections."""
+    alike = defaultdict(list)
+    for pods in serving:
+        peers = tuple(connection.peer for connection in pods.connections.values())
+        alike[pods.program, pods.deployment, peers].append(pods)
+    return alike
+
+
 class Network:
     def __init__(self, cluster):
         self._cluster, self._api, self._pods = cluster, cluster.api, cluster.pods
@@ -63,6 +87,59 @@ class Network:
         """The names of Services whose pods have died, which no status shows yet."""
         self.is_controller_isolated = False
         """Whether an egress policy drops the controller's requests to gateways and models."""
+        self.dns_seconds = 0
+        """For how long DNS caches keep an alias's previous target."""
+        self.stopped = set()
+        """The Services of gateways that have no pods."""
+        self.probed = []
+        """The version that answered each of the aliases' probes, through a gateway or directly."""
+        self._targets, self._connections = defaultdict(list), WeakSet()
+        self._api.watchers.append(self._watch)
+
+    def connect(self, host, namespace=""):
+        """Open a connection, as a client with keep-alive or a gRPC channel does."""
+        connection = Connection(host, parse_service(host, namespace))
+        self._connections.add(connection)
+        self._reconnect(connection)
+        return connection
+
+    def send_on(self, connection, headers=()):
+        """Return the answers to a request on an open connection."""
+        return self._call(connection, _Message(connection.host, PREDICT, dict(headers), False))
+
+    def stop_gateway(self, service):
+        """Take a gateway's pods away, which closes the connections to it."""
+        self.stopped.add(service)
+        for connection in self._connections:
+            self._reconnect(connection)
+
+    def _watch(self, ref, obj, is_deleted):
+        if ref.group_kind == SERVICE:
+            is_named = is_alias(obj) and not is_deleted
+            target = parse_service(obj["spec"]["externalName"], "") if is_named else None
+            self._targets[ref].append((self._cluster.loop.time(), target))
+            for connection in self._connections:
+                self._reconnect(connection)
+
+    def _reconnect(self, connection):
+        """Give a connection whose peer is gone the one that DNS returns, and return that."""
+        if self._accepts(connection.peer):
+            return connection.peer
+        history = self._targets.get(connection.service) or [(0, None)]
+        expired = self._cluster.loop.time() - self.dns_seconds
+        peer = next((target for time, target in reversed(history) if time <= expired), None)
+        peer = peer or history[-1][1]
+        connection.peer = peer if self._accepts(peer) else None
+        return peer
+
+    def _accepts(self, ref):
+        service = self._api.objects.get(ref)
+        if service is None or is_alias(service) or ref in self.stopped:
+            return False
+        return ref in self._by_service or bool(self._pods.list_serving(service))
+
+    def _call(self, connection, message):
+        return self._enter_service(self._reconnect(connection) or connection.service, 80, message)
 
     def send(self, host, path=PREDICT, headers=(), *, has_key=True, gateway=""):
         """Return the answers to a request. One for an in-cluster host comes from a pod."""
@@ -109,12 +186,19 @@ class Network:
             name, _, port = address.partition(":")
             message = _Message(host, probe.path, {PROBE_HEADER: "true"}, has_key=False)
             answers = self._enter_service(parse_service(name, ""), int(port), message)
-            responses.append(Response(self._probe_timing.choose(answers).status))
+            answer = self._probe_timing.choose(answers)
+            self.probed += [answer.text] if answer.deployment else []
+            is_refused = parse_service(name, "") in self.stopped
+            responses.append(
+                Response(0, failure="refused") if is_refused else Response(answer.status)
+            )
         if self.is_controller_isolated:
             return [Response(0, failure="connection timed out", is_timeout=True)] * len(calls)
         return responses
 
     def _enter_gateway(self, listener, message):
+        if listener.service in self.stopped:
+            return message.fail(503, f"{listener.entry} has no pod")
         if status := self.denials.get(listener.service):
             return message.fail(status, f"a policy of {listener.entry} denies the request")
         gateway = self._cluster.envoy if listener.is_envoy else self._cluster.gateway
@@ -178,11 +262,10 @@ class Network:
             version = next((pods.program.version for pods in selected), "")
             return message.fail(503, f"{ref} has no ready pod", version)
         answers = []
-        counts = Counter((pods.program, pods.deployment) for pods in serving)
-        for (program, deployment), count in counts.items():
-            part = message._replace(share=message.share * count / len(serving))
+        for (program, deployment, _), group in _group_alike(serving).items():
+            part = message._replace(share=message.share * len(group) / len(serving))
             if targets[0] in (program.port, program.port_name):
-                answers += self._run(program, deployment, part)
+                answers += self._run(program, deployment, part, group[0])
             else:
                 answers += part.fail(CLOSED_PORT, f"{ref} leads to the closed port {targets[0]}")
         return answers
@@ -200,9 +283,10 @@ class Network:
             return message.fail(504, f"{revision} never starts", program.version)
         if not self._pods.can_activate(ref):
             return message.fail(504, f"{revision} gets no ready pod", program.version)
-        return self._run(program, ref, message)
+        ready = (pods for pods in self._pods.list_all() if pods.deployment == ref and pods.is_ready)
+        return self._run(program, ref, message, next(ready, None) if program.calls else None)
 
-    def _run(self, program, deployment, message):
+    def _run(self, program, deployment, message, pods=None):
         if (echoed := message.headers.get(ingresses.HASH_HEADER.lower())) is not None:
             is_revision = deployment.name.endswith("-deployment")
             return [Answer(message.share, 200, echoed if is_revision else "")]
@@ -213,5 +297,6 @@ class Network:
         headers = {name: text for name, text in message.headers.items() if name in copied}
         for host in program.calls:
             call = _Message(host, PREDICT, headers, False, message.share, message.hops + 1)
-            answers += self._enter_service(parse_service(host, deployment.namespace), 80, call)
+            connection = pods and pods.connections.get(host)
+            answers += self._call(connection or self.connect(host, deployment.namespace), call)
         return [answer._replace(caller=answer.caller or deployment) for answer in answers]

@@ -5,7 +5,7 @@ Old pods stay until the new ones that have room are ready.
 
 import json
 import math
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from itertools import count, pairwise
 from urllib.parse import urlsplit
 
@@ -60,6 +60,8 @@ class Pod:
     started_at: str = ""
     changed_at: str = ""
     """When the pod last gained or lost its readiness."""
+    connections: dict = field(default_factory=dict)
+    """The connection that the process keeps open to each host that it calls."""
 
     @property
     def ref(self):
@@ -372,6 +374,9 @@ class Pods:
                 if deployment and deployment["spec"]["template"] == pods.template:
                     pods.program = self._read_program(deployment)
             pods.is_ready, pods.is_loading = True, False
+            connect = self._cluster.network.connect
+            namespace = pods.deployment.namespace
+            pods.connections = {host: connect(host, namespace) for host in pods.program.calls}
             pods.changed_at = format_timestamp(self._api.now())
             self._completed.add(pods)
             self._sync_deployment(pods.deployment)

@@ -1,6 +1,9 @@
-"""An alias always answers, and callers use it only while a probe through the gateway passes."""
+"""An alias always answers, leads to the gateway only while that passes its probe, and
+disturbs no model.
+"""
 
 import copy
+import json
 from dataclasses import replace
 
 import pytest
@@ -9,7 +12,6 @@ from ingressctl.api.annotations.keys import SPLIT_IN_CLUSTER
 from ingressctl.api.refs import ref_of
 from ingressctl.cluster.client.api_errors import ApiStatusError
 from ingressctl.core import waits
-from ingressctl.core.results.alias_probes import PROBE_HEADER
 from ingressctl.core.route_format import parse_service
 from ingressctl.core.status import conditions
 from tests import tiers
@@ -44,6 +46,13 @@ POLICY = build(
     *("networking.k8s.io/v1", "NetworkPolicy", "own", SERVICE.namespace),
     spec={"podSelector": {}, "ingress": [{"from": [{"podSelector": {}}]}]},
 )
+
+GATEWAYS = {"namespaceSelector": {"matchLabels": {"kubernetes.io/metadata.name": "gateways"}}}
+ADMITTING_POLICY = {
+    **POLICY,
+    "spec": {"podSelector": {}, "ingress": [{"from": [{"podSelector": {}}, GATEWAYS]}]},
+}
+WITH_KEYS = replace(PLAIN, has_keys=True, **CANARY)
 
 every_gateway = pytest.mark.parametrize("gateway", tiers.sample(["gateway_api", "istio", "envoy"]))
 
@@ -141,7 +150,7 @@ def test_a_gateway_that_fails_later_is_left_and_reported(gateway, is_named, tmp_
         assert (measure(cluster, HOST), read_ready(cluster)) == (STABLE, "False")
         cluster.crash()
         cluster.start()
-        apply(cluster, seconds=waits.DNS_SECONDS)
+        apply(cluster, seconds=waits.DNS_SECONDS + 10)
         assert (measure(cluster, HOST), read_ready(cluster)) == (STABLE, "True")
         assert "status 401" in " ".join(ask(cluster, tmp_path, "check").out.split())
         cluster.network.denials.clear()
@@ -163,21 +172,20 @@ def test_a_new_alias_never_leads_to_the_predictor_where_a_connection_would_stay(
         ]
 
 
-@pytest.mark.parametrize("is_named", [False, True], ids=["managed", "named"])
-def test_a_transformer_reconnects_once_no_cache_leads_it_to_the_predictor(is_named):
+def test_a_managed_transformer_stays_on_the_alias_and_reconnects_once_no_cache_misleads_it():
     with Cluster(installations.ISTIO, 1) as cluster:
-        apply(cluster, *PREREQUISITES, build_service(is_named=is_named))
+        apply(cluster, *PREREQUISITES, build_service())
         apply(cluster, POLICY, seconds=90)
-        assert get_generation(cluster, "m-transformer") == 2
+        (pod, *_) = cluster.pods.list_all("t1")
+        assert pod.program.calls == (f"m-incluster.{SERVICE.namespace}",)
+        generation = get_generation(cluster, "m-transformer")
         cluster.api.remove(ref_of(POLICY))
-        cluster.run(waits.DNS_SECONDS)
-        assert (measure(cluster, ALIAS_HOST), read_bypass(cluster)["reason"]) == (
-            SPLIT,
-            "CallersMoving",
-        )
-        assert get_generation(cluster, "m-transformer") == 2
+        cluster.run(waits.DNS_SECONDS - 1)
+        assert (measure(cluster, ALIAS_HOST), measure(cluster, HOST)) == (SPLIT, STABLE)
+        assert read_bypass(cluster)["reason"] == "CallersMoving"
+        assert get_generation(cluster, "m-transformer") == generation
         apply(cluster)
-        assert (get_generation(cluster, "m-transformer"), read_bypass(cluster)) == (3, {})
+        assert (measure(cluster, HOST), read_bypass(cluster)) == (SPLIT, {})
 
 
 def test_a_new_service_is_not_ready_while_its_transformer_is_denied():
@@ -241,34 +249,149 @@ def test_consent_overrides_only_a_denial_that_may_be_meant_for_the_controller(st
         assert (ALIAS_HOST in read_status(cluster)["address"]["url"]) == is_used
 
 
-def test_probes_do_not_count_as_requests_of_a_planned_canary():
-    manifest = build_service()
-    manifest["metadata"]["annotations"]["ingressctl.dev/rollout"] = (
-        '{"steps": [{"weight": 20, "pause": "1h"}]}'
+@every_gateway
+def test_a_model_gets_probes_only_until_its_alias_first_passes(gateway):
+    with Cluster(installations.BY_NAME[gateway], 1) as cluster:
+        apply(cluster, *PREREQUISITES, build_service(percent=100))
+        assert cluster.network.probed in (["v1", "v1"], ["v2", "v2"])  # routed, and direct
+        cluster.network.probed.clear()
+        for disturb in (lambda: deny(cluster, 503), cluster.network.denials.clear):
+            disturb()
+            cluster.run(30)
+            cluster.crash()
+            cluster.start()
+            cluster.run(90)
+            assert measure(cluster, ALIAS_HOST) == {"v2": 100}
+        apply(cluster, build_service(canary=None), seconds=300)
+        assert cluster.network.probed == []
+
+
+def test_the_gates_of_a_rollout_count_no_probe():
+    manifest = build_service(percent=0)
+    manifest["metadata"]["annotations"]["ingressctl.dev/rollout"] = json.dumps(
+        {"steps": [{"weight": 20, "pause": "1h"}]}
     )
     with Cluster(installations.ISTIO, 1) as cluster:
         start(cluster, BEHIND_TRANSFORMER)
-        apply(cluster, manifest)
-        assert measure(cluster, ALIAS_HOST) == SPLIT
-        answers = cluster.network.send(ALIAS_HOST, headers={PROBE_HEADER: "true"})
-        assert [answer.text for answer in answers] == ["v1"]
+        cluster.pods.start_seconds["v2"] = 30
+        apply(cluster, manifest, seconds=20)
+        assert cluster.network.probed == ["v1", "v1"]
+        cluster.run(300)
+        assert (measure(cluster, HOST), cluster.network.probed) == (SPLIT, ["v1", "v1"])
+
+
+def test_a_model_that_fails_every_request_does_not_move_the_alias():
+    with Cluster(installations.ISTIO, 1) as cluster:
+        apply(cluster, *PREREQUISITES, build_service())
+        alias = cluster.api.objects[ALIAS]
+        cluster.network.unreachable.update(("m-predictor", "m-blue-predictor"))
+        cluster.run(300)
+        assert cluster.api.objects[ALIAS] == alias
+
+
+def test_a_first_canary_that_stops_the_only_pod_gets_the_transformers_calls():
+    manifest = build_service(percent=0)
+    manifest["metadata"]["annotations"]["ingressctl.dev/rollout"] = json.dumps(
+        {"steps": [{"weight": 100}], "maxSurge": 0}
+    )
+    before = {**manifest, "spec": {**manifest["spec"], "canary": []}}
+    for component in (manifest["spec"]["predictor"], manifest["spec"]["canary"][0]["predictor"]):
+        component["minReplicas"] = 1
+    with Cluster(installations.ISTIO, 1) as cluster:
+        apply(cluster, *PREREQUISITES, before)
+        cluster.pods.start_seconds["v2"] = 60
+        apply(cluster, manifest, seconds=200)
+        assert (measure(cluster, HOST), cluster.pods.list_all("v1")) == ({"v2": 100}, [])
+
+
+@pytest.mark.parametrize("is_beside", [False, True], ids=["alone", "beside"])
+def test_the_fallback_of_headless_services_maps_port_80(is_beside):
+    with KServeCluster("istio", 1) if is_beside else Cluster(installations.ISTIO, 1) as cluster:
+        config = cluster.installation.build_domain_config()[0]
+        config["data"]["service"] = json.dumps({"serviceClusterIPNone": True})
+        apply(cluster, config, *PREREQUISITES, POLICY, build_service(is_named=True))
+        for percent, shares in ((20, STABLE), (100, {"v2": 100})):
+            apply(cluster, build_service(is_named=True, percent=percent), seconds=90)
+            target = parse_service(cluster.api.objects[ALIAS]["spec"]["externalName"], "")
+            spec = cluster.api.objects[target]["spec"]
+            assert spec.get("clusterIP") != "None"
+            assert [(port["port"], port["targetPort"]) for port in spec["ports"]] == [(80, 8080)]
+            assert (measure(cluster, HOST), read_ready(cluster)) == (shares, "True")
+        if not is_beside:
+            restore(cluster)
+            assert (measure(cluster, HOST), read_ready(cluster)) == ({"v2": 100}, "True")
+
+
+@pytest.mark.parametrize("is_private", [False, True], ids=["public", "private"])
+def test_a_policy_that_admits_the_gateway_rules_out_only_a_private_models_alias(is_private):
+    with Cluster(installations.ISTIO, 1) as cluster:
+        cluster.apply(ADMITTING_POLICY)
+        start(cluster, replace(PLAIN, is_private=is_private, **CANARY))
+        assert has_route(cluster) != is_private
+        assert measure(cluster) == (STABLE if is_private else SPLIT)
+
+
+def build_security_policy(route, feature):
+    spec = {"targetRefs": [{"kind": "HTTPRoute", "name": route}], feature: {}}
+    kind = ("gateway.envoyproxy.io/v1alpha1", "SecurityPolicy")
+    return build(*kind, "login", SERVICE.namespace, spec=spec)
+
+
+ISTIO_LOGIN = build(
+    *("security.istio.io/v1", "AuthorizationPolicy", "login", "gateways"),
+    spec={
+        "targetRefs": [{"kind": "Gateway", "name": "public"}],
+        "rules": [{"from": [{"source": {"requestPrincipals": ["*"]}}]}],
+    },
+)
+
+
+@pytest.mark.parametrize(
+    ("policy", "is_login"),
+    [
+        (build_security_policy("m", "jwt"), True),
+        (build_security_policy("m", "cors"), False),
+        (build_security_policy("other", "jwt"), False),
+        (ISTIO_LOGIN, True),
+    ],
+    ids=["jwt", "cors", "other service", "istio"],
+)
+def test_no_alias_leads_around_a_login_at_the_public_gateway(policy, is_login):
+    with Cluster(installations.BY_NAME["gateway_api"], 1) as cluster:
+        cluster.apply(ADMITTING_POLICY, policy)
+        start(cluster, replace(PLAIN, **CANARY))
+        assert has_route(cluster) != is_login
+
+
+@every_gateway
+def test_a_later_policy_leaves_a_private_models_route_to_its_open_connections(gateway):
+    private = replace(PLAIN, is_private=True)
+    with Cluster(installations.BY_NAME[gateway], 1) as cluster:
+        apply(cluster, *PREREQUISITES, build_service(private))
+        channel = cluster.network.connect(ALIAS_HOST)
+        apply(cluster, ADMITTING_POLICY, seconds=2 * waits.HANDOVER_SECONDS)
+        assert measure(cluster, ALIAS_HOST) == STABLE
+        assert {answer.status for answer in cluster.network.send_on(channel)} == {200}
+        assert "keeps the route" in read_bypass(cluster)["message"]
+        apply(cluster, build_service(private, setting="false"), seconds=90)
+        assert (measure(cluster, ALIAS_HOST), has_route(cluster)) == (STABLE, False)
 
 
 @every_gateway
 @pytest.mark.parametrize("is_beside", [False, True], ids=["alone", "beside"])
-def test_a_later_policy_closes_the_route_once_dns_caches_have_expired(gateway, is_beside):
+def test_a_way_around_a_login_closes_once_the_known_callers_have_left(gateway, is_beside):
     with (
         KServeCluster(gateway, 1)
         if is_beside
         else Cluster(installations.BY_NAME[gateway], 1) as cluster
     ):
-        apply(cluster, *PREREQUISITES, build_service(is_named=True))
+        apply(cluster, *PREREQUISITES, build_service(is_named=True, has_keys=True))
         assert measure(cluster, HOST) == SPLIT
         require_answers(cluster, HOST)
-        cluster.apply(POLICY)
+        cluster.apply(ADMITTING_POLICY)
         cluster.run(waits.DNS_SECONDS - 10)
-        assert (measure(cluster, HOST), has_route(cluster)) == (STABLE, True)
-        cluster.run(20)
+        assert (measure(cluster, ALIAS_HOST), has_route(cluster)) == (STABLE, True)
+        cluster.run(30)
         assert (measure(cluster, HOST), has_route(cluster)) == (STABLE, False)
         assert (read_ready(cluster), read_bypass(cluster)["reason"]) == ("True", "NoCallerIsSplit")
         cluster.api.remove(ref_of(POLICY))
@@ -315,7 +438,7 @@ def test_a_preview_does_not_call_an_alias_that_falls_back_lost(gateway, tmp_path
 @every_gateway
 def test_the_mass_change_guard_does_not_hold_the_closing_of_an_alias(gateway):
     with Cluster(installations.BY_NAME[gateway], 1) as cluster:
-        start(cluster, replace(PLAIN, is_private=True, **CANARY))
+        start(cluster, WITH_KEYS)
         cluster.crash()
         cluster.apply(POLICY)
         cluster.start()
@@ -330,8 +453,8 @@ def test_the_mass_change_guard_does_not_hold_the_closing_of_an_alias(gateway):
 
 def test_a_pause_does_not_hold_the_closing_of_an_alias():
     with Cluster(installations.ISTIO, 1) as cluster:
-        start(cluster, replace(PLAIN, is_private=True, **CANARY))
-        deploy(cluster, PLAIN, is_private=True, obstacle="pause", **CANARY)
+        start(cluster, WITH_KEYS)
+        deploy(cluster, WITH_KEYS, obstacle="pause")
         apply(cluster, POLICY, seconds=90)
         assert (measure(cluster, ALIAS_HOST), has_route(cluster)) == (STABLE, False)
 

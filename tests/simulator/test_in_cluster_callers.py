@@ -267,7 +267,7 @@ def test_without_a_local_gateway_nothing_claims_the_share():
 
 
 @pytest.mark.parametrize("gateway", tiers.sample(["istio", "gateway_api", "envoy"]))
-def test_a_later_policy_moves_the_callers_back_and_closes_the_alias(gateway):
+def test_a_later_policy_that_stops_the_gateway_fails_no_caller(gateway):
     spec = {"podSelector": {}, "ingress": [{"from": [{"podSelector": {}}]}]}
     policy = build("networking.k8s.io/v1", "NetworkPolicy", "own", SERVICE.namespace, spec=spec)
     with Cluster(installations.BY_NAME[gateway]) as cluster:
@@ -276,7 +276,7 @@ def test_a_later_policy_moves_the_callers_back_and_closes_the_alias(gateway):
         cluster.apply(policy)
         cluster.run(90)
         assert measure(cluster, ALIAS_HOST) == {"v1": 100}
-        assert ALIAS_HOST not in cluster.network.list_loaded_hosts()
+        assert measure(cluster, PLAIN.format_host("m")) == {"v1": 100}
         assert "NetworkPolicy" in read_bypass(cluster)["message"]
 
 

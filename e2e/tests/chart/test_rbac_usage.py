@@ -6,6 +6,7 @@ deleted. All other controller tests check that no permission is missing.
 
 import json
 from collections.abc import Callable, Iterator, Mapping
+from datetime import UTC, datetime, timedelta
 from pathlib import Path
 from typing import Any
 
@@ -18,8 +19,11 @@ from e2e.bed import bed as beds
 from e2e.bed.bed import Bed
 from e2e.controllers import Controller
 from e2e.scale.cluster import build_accepted_status
+from ingressctl.api.formats.timestamps import format_timestamp
 from ingressctl.api.knative import ingresses, keys, revision_overrides
 from ingressctl.api.kserve import rollouts, route_labels
+from ingressctl.core import waits
+from ingressctl.core.routing import alias_service
 from ingressctl.providers.gateway_api.envoy_gateway.policies import SECURITY
 from ingressctl.reconcile.resources import rbac
 from tests.unit.sources.kserve.inferencegraph import builders
@@ -216,6 +220,7 @@ def test_no_right_is_idle(audited: tuple[Bed, Path], controller: Controller) -> 
         only(bed, provider)
     use_comparison(bed)
     use_revisions(bed)
+    use_alias(bed)
     stop(bed, "deployed", "served")
     becomes(bed, "deployment", "deployed-predictor", there=False)
     becomes(bed, "services.serving.knative.dev", "served-predictor", there=False)
@@ -223,6 +228,29 @@ def test_no_right_is_idle(audited: tuple[Bed, Path], controller: Controller) -> 
     controller.check()
     requests = used(log)
     assert not [text for text, needed in granted() if not needed & requests]
+
+
+def use_alias(bed: Bed) -> None:
+    """Record a move on an alias, after which a transformer and a graph are restarted."""
+    host, caller = "deployed-incluster.team-a", service("caller", "Standard")
+    container = {"name": "kserve-container", "image": "stub", "args": [f"--predictor_host={host}"]}
+    caller["spec"]["transformer"] = {"containers": [container]}
+    root = {"routerType": "Sequence", "steps": [{"serviceUrl": f"http://{host}/"}]}
+    graph = {
+        "apiVersion": "serving.kserve.io/v1alpha1",
+        "kind": "InferenceGraph",
+        "metadata": {**caller["metadata"], "name": "calling"},
+        "spec": {"nodes": {"root": root}},
+    }
+    apply(bed, caller, graph)
+    for name in ("caller-transformer", "calling"):
+        becomes(bed, "deployment", name)
+    becomes(bed, "service", "deployed-incluster")
+    moved = datetime.now(UTC) - timedelta(seconds=waits.DNS_SECONDS - 2)
+    record = f"{alias_service.MOVED_AT}={format_timestamp(moved)}"
+    bed.kubectl("annotate", "service", "deployed-incluster", "-n", "team-a", record)
+    get = ("get", "isvc/caller", "inferencegraph/calling", "-n", "team-a", "-o=json")
+    poll.until("restarts", lambda: bed.kubectl(*get).count('/restartedAt"') == 2, seconds=SECONDS)
 
 
 def use_comparison(bed: Bed) -> None:

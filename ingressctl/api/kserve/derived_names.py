@@ -9,6 +9,8 @@ APP_PREFIX = "isvc."
 """Precedes a Deployment's name in its `app` label."""
 ALIAS_SUFFIX = "-incluster"
 """Follows a service's name in that of its in-cluster alias."""
+CLUSTER_IP_SUFFIX = "-clusterip"
+"""Follows it in that of the Service to which the alias falls back if the others are headless."""
 
 _CLASS_ANNOTATION = "serving.kserve.io/autoscalerClass"
 

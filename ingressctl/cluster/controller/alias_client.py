@@ -6,17 +6,16 @@ from http import HTTPStatus
 from yarl import URL
 
 from ingressctl.api.comparison.responses import Response
-from ingressctl.cluster import probing
 from ingressctl.cluster.client.kubeconfig import loader
-from ingressctl.cluster.rollouts.comparison.sender import Endpoint
+from ingressctl.cluster.rollouts.comparison.sender import Endpoint, Sender
 from ingressctl.core.results.alias_probes import PROBE_HEADER, AliasProbe
 
-TIMEOUT_SECONDS = 3.0
+TIMEOUT_SECONDS, _CONNECT_SECONDS = 3.0, 2.0
+SILENCES = ("connection timed out", "the controller does not run in a pod")
+"""The failures that may have nothing to do with the server."""
 
 _HTTP_STATUSES = {
-    "UNAUTHENTICATED": HTTPStatus.UNAUTHORIZED,
     "PERMISSION_DENIED": HTTPStatus.FORBIDDEN,
-    "UNIMPLEMENTED": HTTPStatus.NOT_FOUND,
     "UNAVAILABLE": HTTPStatus.SERVICE_UNAVAILABLE,
 }
 """The statuses that gRPC turns into these codes if a proxy responds with them."""
@@ -26,14 +25,14 @@ async def send(probe: AliasProbe) -> list[Response]:
     """Return the gateway's response, and then each backend's. Each uses a new connection."""
     calls = [(f"{probe.gateway}:80", probe.host), *((item, item) for item in probe.backends)]
     if not loader.is_in_cluster():  # another network may give these names to other servers
-        return [Response(0, failure="the controller does not run in a pod")] * len(calls)
+        return [Response(0, failure=SILENCES[1])] * len(calls)
     call = _call_grpc if probe.is_grpc else _get
     return await asyncio.gather(*(call(address, host, probe.path) for address, host in calls))
 
 
 async def _get(address: str, host: str, path: str) -> Response:
     endpoint = Endpoint(URL(f"http://{address}"), host, {}, {PROBE_HEADER: "true"})
-    async with probing.create_sender(TIMEOUT_SECONDS) as sender:
+    async with Sender((), TIMEOUT_SECONDS, connect_seconds=_CONNECT_SECONDS) as sender:
         return await sender.fetch(endpoint, "GET", path)
 
 
@@ -52,7 +51,8 @@ async def _call_grpc(address: str, host: str, path: str) -> Response:
                 await channel.channel_ready()
                 await channel.unary_unary(path)(b"", metadata=((PROBE_HEADER, "true"),))
         except TimeoutError:
-            return Response(0, failure="no gRPC response in time", is_timeout=True)
+            is_connected = channel.get_state() == grpc.ChannelConnectivity.READY
+            return Response(0, failure="no gRPC response in time", is_timeout=is_connected)
         except grpc.aio.AioRpcError as error:
             return Response(_HTTP_STATUSES.get(error.code().name, HTTPStatus.INTERNAL_SERVER_ERROR))
     return Response(HTTPStatus.OK)

@@ -1,18 +1,21 @@
-"""Test each alias with a real request, for as long as its reconciler asks for that.
+"""Test each alias, for as long as its reconciler asks for that.
 
-The test continues after it has passed, because a policy or an outage can break the gateway later.
+The gateway answers the probe itself, so a model's health cannot move the alias, and no gate or
+autoscaler counts it. Only until an alias has passed once is a request sent on to the model.
 """
 
 import asyncio
-from collections.abc import Callable, Sequence
+from collections.abc import Callable
 from dataclasses import dataclass
 from http import HTTPStatus
 
 from ingressctl.api.comparison.responses import Response
-from ingressctl.api.refs import Raw, Ref, ref_of, uid_of
+from ingressctl.api.refs import Raw, Ref, is_alias, ref_of, uid_of
 from ingressctl.cluster.background_task import PerOwnerTask
 from ingressctl.cluster.controller import alias_client
-from ingressctl.core.results.alias_probes import AliasProbe, AliasProbeResult
+from ingressctl.core.model import REFUSAL_STATUS
+from ingressctl.core.results import alias_probes
+from ingressctl.core.results.alias_probes import PASSED, AliasProbe, AliasProbeResult, Verdict
 from ingressctl.reconcile.pipeline import ReconcileResult
 from ingressctl.reconcile.writes.write_plan import WritePlan
 
@@ -23,7 +26,7 @@ THRESHOLD = 5
 """A verdict counts after this many in a row, since a gateway may have several pods."""
 SUCCESS_PAUSE_SECONDS, FAILURE_PAUSE_SECONDS = 0.1, 1.0
 
-_PASSED = AliasProbeResult("Passed")
+_REFUSED = (0, HTTPStatus.FORBIDDEN)
 _UNAVAILABLE = (HTTPStatus.BAD_GATEWAY, HTTPStatus.SERVICE_UNAVAILABLE, HTTPStatus.GATEWAY_TIMEOUT)
 
 
@@ -37,91 +40,97 @@ class _Probing:
     result: AliasProbeResult | None = None
 
 
-class AliasProber(PerOwnerTask[_Probing]):
+class AliasProber(PerOwnerTask[_Probing], alias_probes.AliasProbeLog):
     """Sends the probes of aliases, and requeues an owner when its verdict changes."""
 
     def __init__(self, requeue: Callable[[Ref], None]) -> None:
         super().__init__()
         self._requeue = requeue
 
-    def get_result(self, owner: Raw, gateway: str) -> AliasProbeResult | None:
-        """Return the owner's latest result at this gateway, or None if there is none yet."""
+    def get_result(self, owner: Raw, gateway: str, stored: AliasProbeResult) -> AliasProbeResult:
+        """Return the owner's latest result at this gateway. Only a test ends a stored failure."""
         probing = self._owners.get(ref_of(owner))
         is_current = probing and (probing.uid, probing.probe.gateway) == (uid_of(owner), gateway)
-        return probing.result if probing and is_current else None
+        if not (probing and is_current and probing.result):
+            return stored
+        is_silent = probing.result.verdict == "NotSent" and not probing.probe.backends
+        return stored if is_silent and stored.verdict != "Pending" else probing.result
 
     def after_write(
         self, obj: Raw, result: ReconcileResult, plan: WritePlan, *, is_active: bool
     ) -> None:
-        """Start, update or stop the owner's probe. A verdict outlasts a change of backends."""
+        """Start, update or stop the owner's probe. It starts only once its route is written."""
         probe = result.outcome.alias_probe if is_active else None
         known = self._owners.get(result.ref)
         if probe and known and (known.uid, known.probe.gateway) == (uid_of(obj), probe.gateway):
             known.probe = probe
             return
         self.forget(result.ref)
-        if probe:
+        changed = (ref_of(item).name for item in result.changes.changed if not is_alias(item))
+        if probe and probe.host.partition(".")[0] not in changed:
             probing = self._owners[result.ref] = _Probing(uid_of(obj), probe)
             probing.task = asyncio.create_task(self._repeat(result.ref, probing))
 
     async def _repeat(self, ref: Ref, probing: _Probing) -> None:
         while True:
-            if changed := await _find_change(probing):
+            if changed := await _find_change(probing.probe, probing.result):
                 probing.result = changed
                 self._requeue(ref)
             await asyncio.sleep(max(INTERVAL_SECONDS, len(self._owners) / MAX_PROBES_PER_SECOND))
 
 
-async def _find_change(probing: _Probing) -> AliasProbeResult | None:
+async def _find_change(probe: AliasProbe, last: AliasProbeResult | None) -> AliasProbeResult | None:
     """Return a new verdict if several probes in a row agree on it."""
-    first = await _send(probing.probe)
-    if first is None or (probing.result and probing.result.verdict == first.verdict):
+    had_access = last is not None and last.verdict != "NotSent"
+    first = await send(probe, had_access=had_access)
+    if first is None or (last and last.verdict == first.verdict):
         return None
+    if first == PASSED:  # one request to the model is enough
+        probe = AliasProbe(probe.gateway, probe.host)
     for _ in range(THRESHOLD - 1):
-        await asyncio.sleep(SUCCESS_PAUSE_SECONDS if first == _PASSED else FAILURE_PAUSE_SECONDS)
-        repeated = await _send(probing.probe)
+        await asyncio.sleep(SUCCESS_PAUSE_SECONDS if first == PASSED else FAILURE_PAUSE_SECONDS)
+        repeated = await send(probe, had_access=had_access)
         if repeated is None or repeated.verdict != first.verdict:
             return None
     return first
 
 
-async def _send(probe: AliasProbe) -> AliasProbeResult | None:
-    through_gateway, *direct = await alias_client.send(probe)
-    return judge(probe, through_gateway, direct)
-
-
-def judge(
-    probe: AliasProbe, through_gateway: Response, direct: Sequence[Response]
-) -> AliasProbeResult | None:
-    """Compare the gateway's response with the backends'. Return None if one is down or busy."""
-    refused = (0, HTTPStatus.FORBIDDEN, *_UNAVAILABLE)
-    answers = [response for response in direct if response.status not in refused]
-    if _summarize(through_gateway) in map(_summarize, answers):
-        return _PASSED
-    is_unanswered = through_gateway.status in _UNAVAILABLE or (
-        through_gateway.is_timeout and answers
-    )
-    is_busy = HTTPStatus.TOO_MANY_REQUESTS in (item.status for item in (through_gateway, *direct))
-    if is_busy or (is_unanswered and len(answers) < len(direct)):
+async def send(probe: AliasProbe, *, had_access: bool) -> AliasProbeResult | None:
+    """Test the gateway, and then its way to a new alias's model. None means no evidence."""
+    (own,) = await alias_client.send(AliasProbe(probe.gateway, probe.host))
+    result = _judge_gateway(own, had_access=had_access)
+    if not probe.backends or (result != PASSED and not probe.is_restricted):
+        return result
+    routed, direct = await alias_client.send(probe)
+    is_kept_out = direct.status in _REFUSED and not direct.is_timeout
+    if probe.is_restricted and is_kept_out and routed.status not in _UNAVAILABLE:
+        return _describe("NotSent", direct, f"from {probe.backends[0]}")
+    if result != PASSED or routed.status not in (*_REFUSED, *_UNAVAILABLE):
+        return result
+    if direct.status in (*_REFUSED, *_UNAVAILABLE):  # the model itself is down or busy
         return None
-    if not answers:
-        text = f"the controller cannot test the alias with a call of {probe.backends[0]}"
-        return AliasProbeResult("NotSent", f"{text} ({_describe(direct[0])})")
-    is_denied = through_gateway.status == HTTPStatus.FORBIDDEN or through_gateway.is_timeout
-    return AliasProbeResult(
-        "Denied" if is_denied else "Failed",
-        f"a request for {probe.path} gets {_describe(answers[0])} from the predictor, but "
-        f"{_describe(through_gateway)} through the cluster-local gateway",
-    )
+    return _describe("Denied" if routed.status in _REFUSED else "Failed", routed)
 
 
-def _summarize(response: Response) -> tuple[int, str, bool]:
-    """Return a response's status and content type, and whether it has a body.
+def _judge_gateway(response: Response, *, had_access: bool) -> AliasProbeResult | None:
+    """Judge the gateway's own response. Silence from the start may be a policy for this pod."""
+    status, location = response.status, response.headers.get("location", alias_probes.REDIRECT_HOST)
+    if status in (HTTPStatus.FOUND, REFUSAL_STATUS) and alias_probes.REDIRECT_HOST in location:
+        return PASSED
+    # A proxy that has yet to load the probe's rule forwards the request.
+    is_from_model = status == HTTPStatus.OK or (status == HTTPStatus.NOT_FOUND and response.content)
+    if is_from_model or status == HTTPStatus.TOO_MANY_REQUESTS:
+        return None
+    if response.is_timeout or response.failure in alias_client.SILENCES:
+        return _describe("Denied" if had_access else "NotSent", response)
+    if status == HTTPStatus.FORBIDDEN:
+        return _describe("Denied", response)
+    return _describe("Failed" if status else "Unreachable", response)
 
-    A gateway leaves these unchanged, and they distinguish its own errors from a model's.
-    """
-    return response.status, response.headers.get("content-type", ""), bool(response.content)
 
-
-def _describe(response: Response) -> str:
-    return f"status {response.status}" if response.status else f"the error '{response.failure}'"
+def _describe(
+    verdict: Verdict, response: Response, source: str = "through the cluster-local gateway"
+) -> AliasProbeResult:
+    got = f"status {response.status}" if response.status else f"the error '{response.failure}'"
+    subject = "the controller cannot test the alias: it" if verdict == "NotSent" else "the probe"
+    return AliasProbeResult(verdict, f"{subject} gets {got} {source}")

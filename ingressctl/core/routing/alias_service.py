@@ -4,20 +4,25 @@ from collections.abc import Iterable
 from typing import Any
 
 from ingressctl.api import calls
-from ingressctl.api.formats.mappings import get_text
-from ingressctl.api.kserve.derived_names import ALIAS_SUFFIX
+from ingressctl.api.formats.mappings import get_text, omit_keys
+from ingressctl.api.kserve.derived_names import ALIAS_SUFFIX, CLUSTER_IP_SUFFIX
 from ingressctl.api.refs import Raw, Ref, annotations_of, is_alias, ref_of
 from ingressctl.core.kinds import SERVICE
 from ingressctl.core.model import Route
 from ingressctl.core.snapshot import Kind
 
 PROBE_RESULT = "ingressctl.dev/probe-result"
-"""The annotation of a service's alias whose probe has failed, or has only just passed."""
+"""The annotation of a service's alias whose probe has failed, or has yet to pass."""
+TESTED_GATEWAY = "ingressctl.dev/tested-gateway"
+"""Names the gateway that an alias has left after it passed there, and that still has its route."""
+MOVED_AT = "ingressctl.dev/moved-at"
+"""Has the time of an alias's last move, until its known callers' connections have followed."""
+RECORDS = (PROBE_RESULT, TESTED_GATEWAY, MOVED_AT)
 
 
 def build(route: Route) -> dict[str, Any]:
     """Build the Service for a route that has an alias."""
-    probe = {key: text for key, text in route.annotations if key == PROBE_RESULT}
+    records = {key: text for key, text in route.annotations if key in RECORDS}
     return {
         "apiVersion": "v1",
         "kind": "Service",
@@ -25,22 +30,25 @@ def build(route: Route) -> dict[str, Any]:
             "name": route.ref.name,
             "namespace": route.ref.namespace,
             "ownerReferences": [route.owner.reference()],
-            **({"annotations": probe} if probe else {}),
+            **({"annotations": records} if records else {}),
         },
         "spec": {"type": "ExternalName", "externalName": route.alias, "sessionAffinity": "None"},
     }
 
 
-def omit_probe_result(obj: Raw) -> Raw:
-    """Return a route object without the probe's result, which only the Service records.
+def omit_records(obj: Raw) -> Raw:
+    """Return a route object without the annotations that only the alias's Service gets.
 
-    Otherwise each result would rewrite the route, and restart every wait for the gateway.
+    Otherwise each of them would rewrite the route, and restart every wait for the gateway.
     """
-    annotations = dict(annotations_of(obj))
-    if is_alias(obj) or annotations.pop(PROBE_RESULT, None) is None:
+    if is_alias(obj) or annotations_of(obj).keys().isdisjoint(RECORDS):
         return obj
-    metadata = {key: value for key, value in obj["metadata"].items() if key != "annotations"}
-    return {**obj, "metadata": metadata | ({"annotations": annotations} if annotations else {})}
+    annotations = omit_keys(annotations_of(obj), *RECORDS)
+    metadata = omit_keys(obj["metadata"], "annotations")
+    return {
+        **obj,
+        "metadata": {**metadata, **({"annotations": annotations} if annotations else {})},
+    }
 
 
 def is_dedicated(route: Route) -> bool:
@@ -49,8 +57,9 @@ def is_dedicated(route: Route) -> bool:
 
 
 def is_direct(alias: Ref, target: Ref) -> bool:
-    """Return whether the target of a service's alias is its predictor, and not a gateway."""
-    return target.namespace == alias.namespace and target.name.endswith("-predictor")
+    """Return whether the target of a service's alias is one of its versions, and no gateway."""
+    suffixes = ("-predictor", CLUSTER_IP_SUFFIX)
+    return target.namespace == alias.namespace and target.name.endswith(suffixes)
 
 
 def list_routing(objects: Iterable[Raw]) -> list[Raw]:

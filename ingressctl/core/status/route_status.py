@@ -33,11 +33,14 @@ PRIVATE_STEPS_ANNOTATION = "ingressctl.dev/private-steps"
 """Has the `graph_privacy.record` of a graph."""
 SERVED_ANNOTATION = "ingressctl.dev/served-specs"
 """Has the specs that a service has recently served."""
+RETURNED_ANNOTATION = "ingressctl.dev/alias-returned-at"
+"""Has the time at which a service's alias last returned to the cluster-local gateway."""
 _ANNOTATIONS = (READY_ANNOTATION, URL_ANNOTATION, STATUS_ANNOTATION, *rollback_status.ANNOTATIONS)
 _RECORDS = (
     UNPUBLISHED_ANNOTATION,
     PRIVATE_STEPS_ANNOTATION,
     SERVED_ANNOTATION,
+    RETURNED_ANNOTATION,
     private_tags.ANNOTATION,
 )
 _URL_FIELDS = ("url", "address")

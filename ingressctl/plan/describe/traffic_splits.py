@@ -25,7 +25,7 @@ from ingressctl.core.calls import backends
 from ingressctl.core.kinds import DEPLOYMENT, POD
 from ingressctl.core.model import Service
 from ingressctl.core.snapshot import Reader, Snapshot
-from ingressctl.core.status import conditions
+from ingressctl.core.status import conditions, route_status
 from ingressctl.plan.describe import backend_failures, owner_chain, ready_state
 from ingressctl.plan.describe.owner_chain import OwnerNode
 from ingressctl.plan.describe.ready_state import ReadyState
@@ -139,6 +139,12 @@ def explain_bypasses(obj: Raw, reader: Reader) -> Iterator[str]:
                 yield from causes.values()
                 bypasses = split_bypass.find_bypasses(service, reader)
                 yield from (bypass.command for bypass in bypasses if bypass.command)
+            returned = get_text(obj, "status", "annotations", route_status.RETURNED_ANNOTATION)
+            if returned and service.canaries:
+                yield (
+                    f"the alias returned to the gateway at {returned}; your own clients bypass "
+                    "the split until they have reconnected"
+                )
 
 
 def explain_single_revision(splits: Iterable[TrafficSplit]) -> Iterator[str]:
@@ -191,7 +197,9 @@ def _list_standard_shares(
     others = [name for name in running if name not in desired]
     served = _compute_served_percents((*desired, *others), rows)
     if canaries and (served or not rows) and _is_never_split(service, reader):
-        served = {**dict.fromkeys(desired, 0), stable: FULL_PERCENT}
+        canary = split_bypass.find_fallback_canary(service, reader)
+        sole = service.build_predictor_name(canary) if canary else stable
+        served = {**dict.fromkeys(desired, 0), sole: FULL_PERCENT}
     desired |= {name: 0 for name in others if served.get(name)}
     for name, percent in desired.items():
         deployment = snapshot.get(Ref(*DEPLOYMENT, service.namespace, name))
@@ -221,7 +229,7 @@ def _list_standard_shares(
 
 
 def _is_never_split(service: InferenceService, reader: Reader) -> bool:
-    """Return whether every known caller goes to the stable predictor, whatever the routes say."""
+    """Return whether every known caller goes to one version, whatever the routes say."""
     if service.entry != "predictor" and split_bypass.read_move(service):
         return True
     try:

@@ -120,6 +120,13 @@ class GatewayAPI(Extensions):
         """Build a route table from HTTPRoutes and their Gateways."""
         return read.build_table(objects, reader=reads)
 
+    def list_logins(self, route: Route, *, reads: Reader) -> list[Ref]:
+        """Return the SecurityPolicies that may refuse some of a route's clients."""
+        objects = (emit.build_http_route(route, item, regex_paths=False) for item in route.groups)
+        return [
+            ref_of(item) for obj in objects for item in policies.list_access_controls(obj, reads)
+        ]
+
     def readiness(self, route: Route, *, reads: Reader) -> Readiness:
         """Return the first problem in the status of the route's HTTPRoutes, or ready."""
         # A route without rules stands for a stored object, which lowering would drop.

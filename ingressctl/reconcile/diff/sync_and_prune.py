@@ -187,7 +187,7 @@ def _merge_metadata(stored: Raw, desired: Raw, *, keep_foreign: bool) -> Raw:
 def _update_service(stored: Raw, desired: Raw) -> Raw | None:
     """Replace a Service's spec if it differs, keeping its labels and others' annotations."""
     stored_spec, current = stored.get("spec") or {}, annotations_of(stored)
-    others = {key: text for key, text in current.items() if key != alias_service.PROBE_RESULT}
+    others = {key: text for key, text in current.items() if key not in alias_service.RECORDS}
     annotations = {**others, **annotations_of(desired)}
     if annotations != current:
         stored = {**stored, "metadata": {**stored["metadata"], "annotations": annotations}}

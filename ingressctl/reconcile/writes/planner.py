@@ -479,6 +479,7 @@ def _list_applies(
     aliases = {
         route.ref.name for route in result.outcome.routes if alias_service.is_dedicated(route)
     }
+    aliases.update(child.ref.name for child in result.outcome.children if child.part == "routes")
     for obj in result.changes.created:
         ref = ref_of(obj)
         if ref in desired:

@@ -31,7 +31,7 @@ from ingressctl.core.source.interface import (
     Source,
     Writes,
 )
-from ingressctl.core.source.permissions import OBJECTS, WORKLOADS, WRITES, PolicyRule
+from ingressctl.core.source.permissions import OBJECTS, ROUTES, WORKLOADS, WRITES, PolicyRule
 from ingressctl.core.source.pod_mutation import PODS, PodMutator
 from ingressctl.sources.kserve import admission
 from ingressctl.sources.kserve.checks import runner
@@ -219,6 +219,8 @@ INFERENCE_SERVICE = Source(
     permissions=(
         *permissions.allow_status(_SERVICES),
         permissions.allow_children(_SERVICES, OBJECTS),
+        # For replacing the pods of an alias's callers.
+        *(permissions.allow_write(item, ROUTES, verbs=("patch",)) for item in (_SERVICES, _GRAPHS)),
         *_ROLLOUT_PERMISSIONS,
         *_POD_PERMISSIONS,
     ),

@@ -196,9 +196,9 @@ def _build_outcome(scope: ServiceScope, components: ComponentsResult) -> Outcome
     routing, provider = _route_components(scope, components)
     status = scope.draft.dump() if components.writes_status else None
     return Outcome(
-        children=tuple(components.children),
+        children=(*components.children, *routing.children),
         deletes=components.deletes,
-        patches=tuple(components.patches),
+        patches=(*components.patches, *routing.patches),
         serving=components.serving,
         routes=routing.routes,
         provider=provider,

@@ -16,7 +16,7 @@ from ingressctl.core.provider import Capability, Readiness, Traits
 from ingressctl.core.provider_support.installed import find_traits
 from ingressctl.core.results.alias_probes import AliasProbe
 from ingressctl.core.results.gateway_waits import GatewayWait
-from ingressctl.core.results.outcome import Finding, PrunePolicy, ReconcileFailure
+from ingressctl.core.results.outcome import Child, Finding, Patch, PrunePolicy, ReconcileFailure
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.status.conditions import Conditions, Status
 from ingressctl.core.values import Value
@@ -245,3 +245,5 @@ class RoutingResult(Value, frozen=True):
     requeue_after: float | None = None
     alias_provider: str = ""
     alias_probe: AliasProbe | None = None
+    children: tuple[Child, ...] = ()
+    patches: tuple[Patch, ...] = ()

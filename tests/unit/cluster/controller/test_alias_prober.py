@@ -6,52 +6,75 @@ from aiohttp import web
 from aiohttp.test_utils import RawTestServer
 
 from ingressctl.api.comparison.responses import Response
+from ingressctl.api.records import replace
 from ingressctl.cluster.client.kubeconfig import loader
 from ingressctl.cluster.controller import alias_client, alias_prober
-from ingressctl.core.results.alias_probes import PROBE_HEADER, AliasProbe
+from ingressctl.core.results.alias_probes import PROBE_HEADER, REDIRECT_HOST, AliasProbe
 
 PROBE = AliasProbe("gateway", "m-incluster.ml", "/v1/models/m", ("m-predictor.ml:80",))
-JSON, TEXT = {"content-type": "application/json"}, {"content-type": "text/plain"}
-OK = Response(200, b"{}", headers=JSON)
+OK, REDIRECT = Response(200, b"{}"), Response(302, headers={"location": f"http://{REDIRECT_HOST}/"})
 REFUSED = Response(0, failure="connection refused", is_unreachable=True)
-TIMEOUT = Response(0, failure="no response", is_timeout=True)
+DROPPED = Response(0, failure="connection timed out", is_unreachable=True)
+SLOW = Response(0, failure="no response", is_timeout=True)
 
 
-def respond(status, headers=JSON):
-    return Response(status, b"error", headers=headers)
+async def find_verdict(monkeypatch, probe, own, *others, had_access=True):
+    async def send(sent):
+        return list(others) if sent.backends else [own]
+
+    monkeypatch.setattr(alias_client, "send", send)
+    result = await alias_prober.send(probe, had_access=had_access)
+    return result and result.verdict
 
 
 @pytest.mark.parametrize(
-    ("through_gateway", "direct", "verdict"),
+    ("response", "had_access", "verdict"),
     [
-        (OK, [OK], "Passed"),
-        (respond(404), [OK, respond(404)], "Passed"),
-        (respond(401), [respond(401)], "Passed"),
-        (respond(401, TEXT), [respond(401)], "Failed"),
-        (Response(404), [respond(404)], "Failed"),
-        (respond(503), [OK], "Failed"),
-        (REFUSED, [OK], "Failed"),
-        (respond(403), [OK], "Denied"),
-        (TIMEOUT, [OK], "Denied"),
-        (OK, [TIMEOUT], "NotSent"),
-        (respond(403), [respond(403)], "NotSent"),
-        (respond(503), [REFUSED], None),
-        (respond(503), [OK, REFUSED], None),
-        (TIMEOUT, [OK, TIMEOUT], None),
-        (TIMEOUT, [TIMEOUT], "NotSent"),
-        (respond(429), [OK], None),
+        (REDIRECT, False, "Passed"),
+        (Response(400), False, "Passed"),
+        (Response(302, headers={"location": "https://login.example.com/"}), True, "Failed"),
+        (Response(401), True, "Failed"),
+        (Response(404), True, "Failed"),
+        (Response(503), True, "Failed"),
+        (REFUSED, False, "Unreachable"),
+        (Response(403), False, "Denied"),
+        (DROPPED, True, "Denied"),
+        (DROPPED, False, "NotSent"),
+        (Response(404, b"{}"), True, None),
+        (Response(429), True, None),
     ],
 )
-def test_the_gateway_must_answer_as_a_backend_does(through_gateway, direct, verdict):
-    result = alias_prober.judge(PROBE, through_gateway, direct)
-    assert (result and result.verdict) == verdict
+async def test_the_gateway_must_answer_by_itself(monkeypatch, response, had_access, verdict):
+    probe = AliasProbe(PROBE.gateway, PROBE.host)
+    assert await find_verdict(monkeypatch, probe, response, had_access=had_access) == verdict
+
+
+@pytest.mark.parametrize(
+    ("routed", "direct", "is_restricted", "verdict"),
+    [
+        (OK, OK, True, "Passed"),
+        (Response(404), SLOW, True, "Passed"),
+        (OK, DROPPED, False, "Passed"),
+        (OK, DROPPED, True, "NotSent"),
+        (Response(503), OK, False, "Failed"),
+        (Response(403), OK, False, "Denied"),
+        (Response(503), REFUSED, True, None),
+        (SLOW, SLOW, True, None),
+    ],
+)
+async def test_a_new_alias_must_reach_its_model(
+    monkeypatch, routed, direct, is_restricted, verdict
+):
+    probe = replace(PROBE, is_restricted=is_restricted)
+    assert await find_verdict(monkeypatch, probe, REDIRECT, routed, direct) == verdict
 
 
 async def test_nothing_is_sent_from_outside_a_pod(monkeypatch):
     monkeypatch.setattr(loader, "is_in_cluster", lambda: False)
     monkeypatch.setattr(alias_client, "_get", None)
-    through_gateway, *direct = await alias_client.send(PROBE)
-    assert "does not run in a pod" in alias_prober.judge(PROBE, through_gateway, direct).text
+    result = await alias_prober.send(PROBE, had_access=False)
+    assert result.verdict == "NotSent"
+    assert "does not run in a pod" in result.text
 
 
 async def test_the_request_is_a_get_for_the_aliass_host():
@@ -80,6 +103,6 @@ async def test_a_grpc_status_counts_as_the_http_status_that_a_proxy_would_send()
         calls = (
             alias_client._call_grpc(address, PROBE.host, f"/S/{name}") for name in (*methods, "X")
         )
-        assert [(await call).status for call in calls] == [200, 403, 404]
+        assert [(await call).status for call in calls] == [200, 403, 500]
     finally:
         await server.stop(None)

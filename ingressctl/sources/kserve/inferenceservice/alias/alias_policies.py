@@ -2,7 +2,7 @@
 
 Any pod that reaches the local gateway can call the alias, and the predictor then sees the gateway
 as its client. So a policy that tells clients apart rules the alias out, and so does one whose
-effect is unknown.
+effect is unknown. A NetworkPolicy does not, if the model has a public host without a login.
 """
 
 from collections.abc import Iterator, Mapping, Sequence
@@ -10,10 +10,13 @@ from itertools import product
 from typing import NamedTuple
 
 from ingressctl.api.access.settings import API_KEYS, IN_CLUSTER, JWT
+from ingressctl.api.annotations.keys import SPLIT_IN_CLUSTER
 from ingressctl.api.formats.mappings import get_mapping
+from ingressctl.api.kserve import route_labels
 from ingressctl.api.kserve.inferenceservices import Component, InferenceService
 from ingressctl.api.refs import Ref, annotations_of, labels_of
 from ingressctl.core import naming
+from ingressctl.core.access.controller_annotations import list_protective
 from ingressctl.core.kinds import (
     AUTHORIZATION_POLICY,
     DEPLOYMENT,
@@ -23,20 +26,36 @@ from ingressctl.core.kinds import (
     SERVICE,
 )
 from ingressctl.core.missing_objects import gaps
+from ingressctl.core.model import HostGroup, Route
+from ingressctl.core.provider_support.installed import find_traits
 from ingressctl.core.routing import mesh_proxies, network_policies
 from ingressctl.core.routing.network_policies import Pods, Port, Verdict
 from ingressctl.core.routing.service_protocols import list_ports
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source import cluster_local
+from ingressctl.sources.kserve.common import (
+    configuration,
+    deployment_modes,
+    gateway_choice,
+    gateways,
+    visibility,
+)
 from ingressctl.sources.kserve.inferenceservice.alias import (
     istio_policies,
     local_gateway,
     stored_alias,
 )
 from ingressctl.sources.kserve.inferenceservice.alias.istio_policies import Calls
-from ingressctl.sources.kserve.inferenceservice.alias.local_gateway import LocalGateway
+from ingressctl.sources.kserve.inferenceservice.alias.local_gateway import LocalGateway, Obstacle
 from ingressctl.sources.kserve.pods.names import SERVICE_LABEL
 
+CONSENT = "gateway"
+"""The annotation's value with which an owner accepts that calls pass the gateway."""
+GIVE_CONSENT = (
+    "if every client of that gateway may call the predictor, and its policies admit these calls, "
+    f'annotate the service with {SPLIT_IN_CLUSTER}: "{CONSENT}"'
+)
+_CREDENTIALS = {API_KEYS, JWT}
 _KINDS = (NAMESPACE, NETWORK_POLICY, AUTHORIZATION_POLICY, PEER_AUTHENTICATION)
 
 
@@ -65,37 +84,79 @@ def is_protected(service: InferenceService) -> bool:
     return service.annotations.get(IN_CLUSTER, "").lower() == "true"
 
 
-def find_bypassed(
+def is_restricted(service: InferenceService, reader: Reader) -> bool:
+    """Return whether a model is private or has a login, so that the alias could open it."""
+    is_private = visibility.is_unexposed(service, configuration.load_ingress(reader), reader)
+    return is_private or _has_login(service, reader)
+
+
+def check(
+    service: InferenceService,
+    gateway: LocalGateway,
+    hosts: Sequence[str],
+    reader: Reader,
+    *,
+    has_consent: bool,
+) -> Obstacle | None:
+    """Return the policy that keeps callers from the gateway."""
+    path = list(_evaluate_path(service, gateway, reader))
+    reason, closes_route = "", False
+    if not has_consent:
+        reason, closes_route = _find_bypassed(service, gateway, hosts, reader)
+        reason = reason or next((_describe(item.policies[0]) for item in path if item.policies), "")
+    if policy := next((item.policies[0] for item in path if item.is_admitted is False), None):
+        remedy = f"let {policy} admit the calls to and from the pods of {gateway.service}"
+        reason = f"{policy} stops calls through the cluster-local gateway"
+        return Obstacle(reason, remedy, closes_route=closes_route, fails_calls=True)
+    return Obstacle(reason, GIVE_CONSENT, closes_route=closes_route) if reason else None
+
+
+def _find_bypassed(
     service: InferenceService, gateway: LocalGateway, hosts: Sequence[str], reader: Reader
-) -> str:
-    """Return why the alias may let a client past a policy or be stopped by one, or ""."""
+) -> tuple[str, bool]:
+    """Return why the alias may let a client past a policy, and whether that authenticates clients.
+
+    Only such a route has to close. Any other serves only where NetworkPolicies admit the gateway.
+    """
     if is_protected(service):
-        return f"{IN_CLUSTER} restricts the calls that pass the cluster-local gateway"
-    anyone = Pods()
-    open_to_all = (
-        network_policies.evaluate(anyone, pods, port, reader)
-        for pods in _list_backends(service, reader).values()
-        for port in _list_ports(service, reader)
-    )
-    for verdict in (*open_to_all, *_evaluate_path(service, gateway, reader)):
-        if not verdict.is_admitted:
-            return _describe(verdict.policies[0])
+        return f"{IN_CLUSTER} restricts the calls that pass the cluster-local gateway", True
     namespace = mesh_proxies.get_namespace(service.namespace, reader)
     if mesh_proxies.has_other_sidecar(namespace, *read_pods(service, "predictor", reader)):
-        return "the predictor is in a mesh whose policies ingressctl cannot read"
+        return "the predictor is in a mesh whose policies ingressctl cannot read", True
     if policy := next(_iter_istio_policies(service, gateway, hosts, reader), None):
-        return _describe(policy)
-    if stored_alias.read_gateway_host(service, reader):
-        return ""  # neither another tenant nor a briefly denied list may end a split that serves
-    if policy := next(_iter_bypassed_egress(service, gateway, reader), None):
-        return _describe(policy)
-    return _find_unreadable(service, gateway, reader)
+        return _describe(policy), True
+    backends = _list_backends(service, reader).values()
+    for pods, port in product(backends, _list_ports(service, reader)):
+        verdict = network_policies.evaluate(Pods(), pods, port, reader)
+        if not verdict.is_admitted and is_restricted(service, reader):
+            return _describe(verdict.policies[0]), _has_login(service, reader)
+    current = stored_alias.read_gateway_host(service, reader)
+    if current or stored_alias.read_tested_gateway(service, reader):
+        return "", False  # neither another tenant nor a briefly denied list may end a split
+    policy = next(_iter_bypassed_egress(service, gateway, reader), None)
+    return _describe(policy) if policy else _find_unreadable(service, gateway, reader), False
 
 
-def find_blocking(service: InferenceService, gateway: LocalGateway, reader: Reader) -> Ref | None:
-    """Return a NetworkPolicy that is certain to stop the calls through the gateway."""
-    verdicts = _evaluate_path(service, gateway, reader)
-    return next((item.policies[0] for item in verdicts if item.is_admitted is False), None)
+def _has_login(service: InferenceService, reader: Reader) -> bool:
+    """Return whether the model has keys, or its public gateway may turn some clients away."""
+    ingress = configuration.load_ingress(reader)
+    if _CREDENTIALS & service.annotations.keys() or list_protective(service.annotations):
+        return True
+    if visibility.is_unexposed(service, ingress, reader):
+        return False
+    name = deployment_modes.select_provider("Standard", ingress, reader)
+    entries = gateway_choice.select_entries(service.raw, "Standard", reader)
+    entries = entries or gateways.select_gateways(ingress, find_traits(name, reader))
+    for home, _, short in (entry.name.rpartition("/") for entry in entries):
+        calls = Calls(Pods(home), (), 0, {("Gateway", home, short)})
+        homes = (home, *mesh_proxies.list_root_namespaces(reader))
+        if any(istio_policies.iter_restricting(calls, homes, reader)):
+            return True
+    list_logins = getattr(reader.providers.get(name), "list_logins", None)
+    groups = tuple(HostGroup((), entries, (), suffix) for suffix in ("", *dict(service.components)))
+    labels = tuple({**service.labels, **route_labels.build(service.ref)}.items())
+    route = Route(service.ref, service.owner, groups, labels=labels)
+    return bool(list_logins and list_logins(route, reads=reader))
 
 
 def _describe(policy: Ref) -> str:
@@ -165,8 +226,7 @@ def _iter_bypassed_egress(
     service: InferenceService, gateway: LocalGateway, reader: Reader
 ) -> Iterator[Ref]:
     """Yield the egress policies whose pods would gain a way to a private or protected model."""
-    has_credentials = API_KEYS in service.annotations or JWT in service.annotations
-    if has_credentials or cluster_local.is_marked_private(service.raw):
+    if _CREDENTIALS & service.annotations.keys() or cluster_local.is_marked_private(service.raw):
         proxy, port = _read_proxy(gateway, reader), _list_ports(service, reader)[0]
         for backend in _list_backends(service, reader).values():
             yield from network_policies.iter_bypassed_egress(proxy, (backend, port), reader)
@@ -212,9 +272,7 @@ def _find_waypoint(service: InferenceService, reader: Reader) -> list[tuple[str,
 
 
 def _find_unreadable(service: InferenceService, gateway: LocalGateway, reader: Reader) -> str:
-    """Return which policies the controller cannot see, or "". A command's user may see less."""
-    if not reader.snapshot.is_live:
-        return ""
+    """Return which policies the controller cannot see, or ""."""
     namespace = mesh_proxies.get_namespace(service.namespace, reader)
     mode = mesh_proxies.get_istio_mode(namespace, *read_pods(service, "predictor", reader))
     homes = {service.namespace, gateway.service.namespace}

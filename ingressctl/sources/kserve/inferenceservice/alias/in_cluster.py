@@ -3,7 +3,8 @@
 The predictor's Service leads only to the stable pods, so callers get another name. That *alias* is
 an ExternalName Service for the cluster-local gateway, which has a weighted route for it. A service
 gets its alias with its first canary and keeps it, because moving a caller restarts its pods.
-Whenever no gateway may or can serve the alias, it leads to the predictor's own Service instead.
+Whenever no gateway may or can serve the alias, it *falls back* to the version with the largest
+share. Its callers stay, and so does the gateway's route, at which some have open connections.
 
 A caller whose proxy applies a mesh's routes does not have to move. Where the namespace shows such
 proxies, the predictor's own Service therefore gets a weighted route too.
@@ -29,7 +30,7 @@ from ingressctl.core.kinds import DEPLOYMENT, SERVICE
 from ingressctl.core.model import Host
 from ingressctl.core.provider import Provider
 from ingressctl.core.provider_support.installed import find_traits
-from ingressctl.core.results.alias_probes import RETURNED, AliasProbeResult
+from ingressctl.core.results.alias_probes import AliasProbeResult
 from ingressctl.core.routing import mesh_proxies
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.values import Value
@@ -43,29 +44,25 @@ from ingressctl.sources.kserve.inferenceservice.alias.local_gateway import Local
 
 ANNOTATION = keys.SPLIT_IN_CLUSTER
 ANNOTATION_PATH = f"metadata.annotations[{ANNOTATION}]"
-CONSENT = "gateway"
-"""The annotation's value with which an owner accepts that calls pass the gateway."""
-_GIVE_CONSENT = (
-    "if every client of that gateway may call the predictor, and its policies admit these calls, "
-    f'annotate the service with {ANNOTATION}: "{CONSENT}"'
-)
 
 
 class InClusterRouting(Value, frozen=True):
     """How a Standard-mode service's in-cluster calls are split."""
 
     candidate: LocalGateway | None = None
-    """The gateway to probe, unless a setting or a policy rules it out."""
+    """The gateway to probe, unless a setting or a policy rules out a route there."""
     has_mesh_route: bool = False
     obstacle: Obstacle | None = None
     """Why no gateway serves the alias, although the service needs one."""
     is_kept: bool = False
     """Whether the alias must answer even without a gateway, because it may have callers."""
     is_declined: bool = False
-    """Whether the owner keeps the callers at the predictor's Service."""
+    """Whether the callers belong at the predictor's Service, by the owner's choice or for TLS."""
     probe_result: AliasProbeResult | None = None
     is_confirmed: bool = False
-    """Whether the gateway has passed the probe, or is trusted without one."""
+    """Whether the gateway passes the probe, or is trusted without one."""
+    is_tested: bool = False
+    """Whether it has ever done so. From then on, no probe reaches the model."""
 
     @property
     def alias_gateway(self) -> LocalGateway | None:
@@ -93,12 +90,12 @@ def get_setting(service: InferenceService) -> str:
 
 def is_requested(service: InferenceService) -> bool:
     """Return whether the service asks for the split, and so gets it even without a canary."""
-    return get_setting(service) in ("true", CONSENT)
+    return get_setting(service) in ("true", alias_policies.CONSENT)
 
 
 def get_route_name(service: InferenceService) -> str:
     """Return the name of the route and its alias."""
-    return stored_alias.get_name(service)
+    return stored_alias.get_ref(service).name
 
 
 def get_mesh_route_name(service: InferenceService, *, has_alias: bool) -> str:
@@ -133,7 +130,8 @@ def resolve_service_name(
 ) -> str:
     """Return the Service that a component should call for `predictor`. "" is any other caller."""
     split = select(service, reader)
-    if split.gateway is None or component == "explainer":
+    is_staying = split.is_kept and not split.is_declined and has_moved(service, reader)
+    if not (split.gateway or is_staying) or component == "explainer":
         return predictor
     if component and split.has_mesh_route and has_proxy(service, component, reader):
         return predictor
@@ -163,12 +161,11 @@ def is_named_by_transformer(service: InferenceService, reader: Reader) -> bool:
     return any(call.ref == service.ref and call.kind == "transformer" for call in named)
 
 
-def is_awaiting_probe(service: InferenceService, reader: Reader) -> bool:
+def is_arriving(service: InferenceService, reader: Reader) -> bool:
     """Return whether the alias has callers, but may not lead all of them to the gateway yet."""
-    if reader.snapshot.alias_probes is None or not select(service, reader).alias_gateway:
-        return False
-    is_returning = stored_alias.read_result(service, reader) == RETURNED
-    if stored_alias.read_gateway_host(service, reader) and not is_returning:
+    split = select(service, reader)
+    is_new = not (split.is_confirmed or has_alias(service, reader))
+    if not (split.alias_gateway and (is_new or stored_alias.may_miss_gateway(service, reader))):
         return False
     return is_named(service, reader) or is_requested(service) or has_moved(service, reader)
 
@@ -279,28 +276,22 @@ def _decide(service: InferenceService, reader: Reader) -> InClusterRouting:
     found = find_gateway(service, reader)
     if isinstance(found, Obstacle):
         return replace(split, obstacle=found)
-    if obstacle := _check_policies(service, found, reader):
-        return replace(split, obstacle=replace(obstacle, closes_route=True))
-    return _apply_probe(service, replace(split, candidate=found, is_kept=True), found, reader)
-
-
-def _check_policies(
-    service: InferenceService, gateway: LocalGateway, reader: Reader
-) -> Obstacle | None:
-    """Return the policy or setting that keeps callers from the gateway."""
     if _calls_with_tls(service):
         reason = "the predictor is called over TLS, which the cluster-local gateway would not pass"
-        return Obstacle(reason, "use Knative mode")
-    if policy := alias_policies.find_blocking(service, gateway, reader):
-        return Obstacle(
-            f"{policy} stops calls through the cluster-local gateway",
-            f"let {policy} admit the calls to and from the pods of {gateway.service}",
-        )
-    if _has_consent(service, gateway, reader):
-        return None
+        return replace(split, obstacle=Obstacle(reason, "use Knative mode"), is_declined=True)
+    split = replace(
+        split, is_tested=stored_alias.read_tested_gateway(service, reader) == found.host
+    )
     hosts = [host.name for host in list_alias_hosts(service, reader)]
-    reason = alias_policies.find_bypassed(service, gateway, hosts, reader)
-    return Obstacle(reason, _GIVE_CONSENT) if reason else None
+    has_consent = _has_consent(service, found, reader)
+    obstacle = alias_policies.check(service, found, hosts, reader, has_consent=has_consent)
+    if obstacle is None:
+        return _apply_probe(service, replace(split, candidate=found, is_kept=True), found, reader)
+    if split.is_tested and not (obstacle.closes_route or is_declined):
+        note = f'the gateway keeps the route for open connections, until {ANNOTATION} is "false"'
+        obstacle = replace(obstacle, reason=f"{obstacle.reason} ({note})")
+        return replace(split, obstacle=obstacle, candidate=found)
+    return replace(split, obstacle=replace(obstacle, closes_route=True))
 
 
 def _has_consent(service: InferenceService, gateway: LocalGateway, reader: Reader) -> bool:
@@ -309,32 +300,34 @@ def _has_consent(service: InferenceService, gateway: LocalGateway, reader: Reade
     The built-in gateway never had another way to split, so "true" has always meant the alias.
     """
     is_built_in = find_traits(gateway.provider, reader).in_cluster_split == "gateway"
-    return get_setting(service) == CONSENT or (is_built_in and is_requested(service))
+    return get_setting(service) == alias_policies.CONSENT or (is_built_in and is_requested(service))
 
 
 def _apply_probe(
     service: InferenceService, split: InClusterRouting, gateway: LocalGateway, reader: Reader
 ) -> InClusterRouting:
-    """Return the split with the probe's verdict. Commands know only a failure that is recorded."""
+    """Return the split with the probe's verdict."""
     if alias_policies.is_protected(service):  # the probe has no key
         return replace(split, is_confirmed=True)
-    log, recorded = reader.snapshot.alias_probes, stored_alias.read_result(service, reader)
-    result = (log.get_result(service.raw, gateway.host) if log else None) or recorded
-    proven = "" if recorded else stored_alias.read_gateway_host(service, reader)
-    if result is None or result.verdict == "Pending":
-        return replace(split, is_confirmed=log is None or proven == gateway.host)
-    split, obstacle = replace(split, probe_result=result), None
-    if result.verdict == "Failed":
-        obstacle = Obstacle(result.text, f"let {gateway.service} pass the requests for the alias")
+    recorded = stored_alias.read_result(service, reader)
+    result = reader.snapshot.alias_probes.get_result(service.raw, gateway.host, recorded)
+    if result.verdict == "Pending":
+        is_there = stored_alias.read_gateway_host(service, reader) == gateway.host
+        return replace(split, is_confirmed=split.is_tested and is_there)
+    obstacle = None
+    if result.verdict in ("Unreachable", "Failed"):
+        remedy = f"let {gateway.service} pass the requests for the alias"
+        obstacle = Obstacle(result.text, remedy, fails_calls=result.verdict == "Failed")
     elif result.verdict == "Denied" and not _has_consent(service, gateway, reader):
-        obstacle = Obstacle(result.text, _GIVE_CONSENT)
-    elif result.verdict == "NotSent" and not (is_requested(service) or proven):
+        obstacle = Obstacle(result.text, alias_policies.GIVE_CONSENT, fails_calls=True)
+    elif result.verdict == "NotSent" and not (is_requested(service) or split.is_tested):
         remedy = (
             "if the cluster-local gateway works for the callers, annotate the service with "
             f'{ANNOTATION}: "true"'
         )
         # What stops the controller may be a policy that the gateway would bypass.
         obstacle = Obstacle(result.text, remedy, closes_route=True)
+    split = replace(split, probe_result=result, is_tested=split.is_tested or obstacle is None)
     return replace(split, obstacle=obstacle, is_confirmed=obstacle is None)
 
 

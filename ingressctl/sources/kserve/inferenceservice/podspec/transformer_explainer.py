@@ -36,21 +36,7 @@ def build_pod(
     first["name"] = MAIN
     if component == "transformer":
         first = dict(pods.set_env_var(first, ISVC_NAME, service.name))
-    if component == "transformer" and _calls_predictor_by_alias(scope):
-        # The pods are replaced whenever the alias's target changes, since connections outlast that.
-        first = dict(pods.set_env_var(first, "INGRESSCTL_ALIAS_TARGET", "predictor"))
     return ComponentPod((first, *containers[1:]), pods.extract_pod_fields(raw))
-
-
-def _calls_predictor_by_alias(scope: ServiceScope) -> bool:
-    """Return whether the transformer names an alias that may lead to the predictor's Service."""
-    service, reader, wait = scope.service, scope.reader, scope.draft.alias_wait
-    if not (scope.is_standard and in_cluster.is_named_by_transformer(service, reader)):
-        return False
-    split = in_cluster.select(service, reader)
-    if split.alias_gateway is None:
-        return split.is_kept
-    return wait.is_returning or (wait.holds_target and not wait.keeps_former_route)
 
 
 def _add_missing_args(

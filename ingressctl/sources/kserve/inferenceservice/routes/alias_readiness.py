@@ -8,10 +8,9 @@ from ingressctl.core.kinds import SERVICE
 from ingressctl.core.model import Route
 from ingressctl.core.provider import Readiness
 from ingressctl.core.results.alias_probes import AliasProbe
-from ingressctl.core.status import conditions
-from ingressctl.sources.kserve.common import configuration
 from ingressctl.sources.kserve.inferenceservice import readiness, service_ports
 from ingressctl.sources.kserve.inferenceservice.alias import (
+    alias_moves,
     alias_policies,
     in_cluster,
     stored_alias,
@@ -23,30 +22,30 @@ _FAILING, _PENDING = "AliasFailing", "AliasPending"
 _GRPC_METHOD = "/inference.GRPCInferenceService/ServerLive"
 
 
-def build_probe(split: InClusterRouting, context: RoutingContext) -> AliasProbe | None:
-    """Return the request that tests the alias, once it has a route and a backend that is ready."""
+def build_probe(
+    split: InClusterRouting, version: str, context: RoutingContext
+) -> AliasProbe | None:
+    """Return the alias's probe. An untested one also calls the version that has the traffic."""
     service, reader, draft = context.service, context.reader, context.draft
-    if not (split.candidate and draft.alias_wait.is_probe_due) or alias_policies.is_protected(
-        service
-    ):
+    is_due = draft.alias_wait.is_probe_due and not alias_policies.is_protected(service)
+    if not (split.candidate and is_due):
         return None
-    ready = {item["name"] for item in draft.fields.get("canaryStatuses") or () if item.get("ready")}
-    names = [service.canary_name(item) for item in service.canaries if item.predictor.name in ready]
-    predictor = context.get_backend_name("predictor")
-    if draft.former or readiness.is_ready("predictor", draft.conditions):
-        names.insert(0, predictor)
-    elif names:  # the route may lead to it, and its outage is no failure of the gateway
-        names.append(predictor)
-    else:
+    probe = AliasProbe(split.candidate.host, in_cluster.list_alias_hosts(service, reader)[0].name)
+    if split.is_tested:
+        return probe
+    is_predictor = version == service.object_name("predictor")
+    if is_predictor and not readiness.is_ready("predictor", draft.conditions):
         return None
-    ports = service_ports.get_ports(service.namespace, names[0], reader)
+    stored = reader.get(Ref(*SERVICE, service.namespace, version)) or {}
+    ports = service_ports.detect(stored)
+    host = naming.internal_host(version, service.namespace, reader.settings.cluster_domain)
     is_grpc = bool(ports.grpc and not ports.rest)
-    return AliasProbe(
-        gateway=split.candidate.host,
-        host=in_cluster.list_alias_hosts(service, reader)[0].name,
+    return replace(
+        probe,
         path=_GRPC_METHOD if is_grpc else f"/v1/models/{service.name}",
-        backends=tuple(_format_address(name, context) for name in names),
+        backends=(f"{host}:{service_ports.find_headless_port(stored) or ports.first}",),
         is_grpc=is_grpc,
+        is_restricted=alias_policies.is_restricted(service, reader),
     )
 
 
@@ -75,38 +74,17 @@ def judge(route: Route, split: InClusterRouting, context: RoutingContext) -> Rea
 
 
 def _check_fallback(split: InClusterRouting, context: RoutingContext) -> str:
-    """Return which callers fail although the alias leads to the predictor, or ""."""
+    """Return which callers fail although the alias falls back, or ""."""
     service, reader = context.service, context.reader
     alias = stored_alias.get_ref(service)
-    calls = list(callers.list_callers(service, alias.name, reader))
-    at_port_80 = [call for call in calls if call.port in (0, service_ports.COMMON_PORT)]
-    if at_port_80 and configuration.is_headless(reader):
-        return f"{alias} leads to a headless Service, whose pods do not listen on port 80"
-    ports = service_ports.get_ports(
-        service.namespace, context.get_backend_name("predictor"), reader
-    )
+    calls = callers.list_callers(service, alias.name, reader)
+    backend = context.get_backend_name("predictor")
+    port = service_ports.get_ports(service.namespace, backend, reader).grpc
     uses_grpc = "grpc" in in_cluster.read_transformer_flag(service, "predictor_protocol")
-    is_transformer = any(
-        call.ref == service.ref and call.kind == "transformer" for call in at_port_80
-    )
-    if uses_grpc and is_transformer and ports.grpc not in (0, service_ports.COMMON_PORT):
-        return f"{alias} leads to the predictor, so the transformer must use port {ports.grpc}"
-    has_failed = split.probe_result is not None and split.routed_gateway is not None
-    was_failing = conditions.get_reason(service.status, "IngressReady") == _FAILING
-    has_callers = (
-        in_cluster.has_moved(service, reader)
-        or in_cluster.is_requested(service)
-        or any(call.ref != service.ref for call in calls)
-    )
-    was_called = was_failing or (has_callers and stored_alias.read_gateway_host(service, reader))
-    if has_failed and was_called and context.draft.alias_wait.keeps_former_route:
-        return f"callers of {alias} fail until DNS leads them to the predictor"
+    own = (call for call in calls if call.ref == service.ref and call.kind == "transformer")
+    if uses_grpc and port and any((call.port or service_ports.COMMON_PORT) != port for call in own):
+        return f"{alias} leads to the predictor, so the transformer must use port {port}"
+    has_failed = split.probe_result is not None and context.draft.alias_wait.keeps_former_route
+    if has_failed and (split.is_tested or any(alias_moves.iter_callers(service, reader))):
+        return f"callers of {alias} fail until they have left the gateway"
     return ""
-
-
-def _format_address(name: str, context: RoutingContext) -> str:
-    """Return the host and port at which a direct call reaches a Service's pods."""
-    namespace, reader = context.service.namespace, context.reader
-    stored = reader.get(Ref(*SERVICE, namespace, name)) or {}
-    port = service_ports.find_headless_port(stored) or service_ports.detect(stored).first
-    return f"{naming.internal_host(name, namespace, reader.settings.cluster_domain)}:{port}"

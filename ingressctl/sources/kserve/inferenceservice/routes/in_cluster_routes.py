@@ -2,7 +2,9 @@
 
 from collections.abc import Iterator
 
+from ingressctl.api.formats.timestamps import format_timestamp
 from ingressctl.api.kserve import rollouts
+from ingressctl.api.kserve.derived_names import CLUSTER_IP_SUFFIX
 from ingressctl.api.kserve.inferenceservices import CLUSTER_LOCAL, KNATIVE_VISIBILITY
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Ref, ref_of
@@ -12,30 +14,24 @@ from ingressctl.core.model import (
     MESH,
     ROUTED,
     GatewayRef,
-    HeaderMatch,
     Host,
     HostGroup,
     Match,
+    PathMatch,
+    Redirect,
     Route,
     Rule,
 )
 from ingressctl.core.provider import Readiness
 from ingressctl.core.provider_support.installed import find_traits
-from ingressctl.core.results.alias_probes import (
-    PENDING,
-    PROBE_HEADER,
-    RETURNED,
-    AliasProbe,
-    AliasProbeResult,
-)
+from ingressctl.core.results.alias_probes import GATEWAY_PATH, PENDING, REDIRECT_HOST, AliasProbe
+from ingressctl.core.results.outcome import Child, Patch
+from ingressctl.core.route_format import parse_service
 from ingressctl.core.routing import alias_service
 from ingressctl.core.values import Value
 from ingressctl.sources.kserve.common import domain_templates
 from ingressctl.sources.kserve.inferenceservice import readiness, service_ports
-from ingressctl.sources.kserve.inferenceservice.alias import (
-    in_cluster,
-    stored_alias,
-)
+from ingressctl.sources.kserve.inferenceservice.alias import alias_moves, in_cluster, stored_alias
 from ingressctl.sources.kserve.inferenceservice.alias.in_cluster import InClusterRouting
 from ingressctl.sources.kserve.inferenceservice.reconcile_state import RoutingContext
 from ingressctl.sources.kserve.inferenceservice.routes import (
@@ -46,6 +42,14 @@ from ingressctl.sources.kserve.inferenceservice.routes import (
 from ingressctl.sources.kserve.inferenceservice.tags import header_rules
 
 _GRPC_SUFFIX = "grpc"
+_PROBE_RULE = Rule(
+    "probe",
+    (),
+    (Match(PathMatch("exact", GATEWAY_PATH)),),
+    (Redirect(host=REDIRECT_HOST, status=302),),
+    pinned=True,
+    refusal="The gateway serves this alias.",
+)
 
 
 class InClusterRoutes(Value, frozen=True):
@@ -59,12 +63,14 @@ class InClusterRoutes(Value, frozen=True):
     """Whether the alias answers, if callers depend on it."""
     alias_provider: str = ""
     probe: AliasProbe | None = None
+    children: tuple[Child, ...] = ()
+    restarts: tuple[Patch, ...] = ()
 
 
 def select(context: RoutingContext) -> InClusterRoutes:
     """Return the routes of the alias and of the mesh, if the service has them."""
     service, reader = context.service, context.reader
-    name, wait = stored_alias.get_name(service), context.draft.alias_wait
+    name, wait = stored_alias.get_ref(service).name, context.draft.alias_wait
     kept = frozenset((name,) if wait.keeps_former_route else ())
     if reader.additional_provider:  # the primary pass builds them, perhaps of this provider's kind
         return InClusterRoutes(kept_names=kept)
@@ -80,14 +86,22 @@ def select(context: RoutingContext) -> InClusterRoutes:
         return InClusterRoutes(tuple(routes), kept)
     if is_waiting and (split.alias_gateway or in_cluster.has_alias(service, reader)):
         return InClusterRoutes(kept_names=kept | {name})
-    route = _build_alias_route(context, split)
+    version = _find_largest_version(context)
+    move = _advance(context, split, version)
+    route, target = _build_alias_route(context, split, move), parse_service(move.target, "")
+    is_direct = alias_service.is_direct(route.ref, target)
+    children = tuple(_build_cluster_ip(context, target.name if is_direct else version))
+    if children and is_direct:
+        route = replace(route, alias=move.target.replace(target.name, children[0].ref.name, 1))
     return InClusterRoutes(
         (route, *routes),
         kept,
         _list_closing(context, split),
         alias_readiness.judge(route, split, context),
         provider,
-        alias_readiness.build_probe(split, context),
+        alias_readiness.build_probe(split, version, context),
+        children,
+        move.restarts,
     )
 
 
@@ -159,46 +173,69 @@ def _exempt_routed(rule: Rule, context: RoutingContext) -> tuple[Rule, ...]:
     return (replace(rule, name="routed", matches=matches, timeout="", start_timeout=""),)
 
 
-def _build_alias_route(context: RoutingContext, split: InClusterRouting) -> Route:
-    """Return the alias with its route at the gateway, or else with a route that has no hosts."""
+def _find_largest_version(context: RoutingContext) -> str:
+    """Return the Service with the largest share. The stable one wins a tie."""
+    canaries = canary_weights.list_ready_canaries(context)
+    shares = {context.service.canary_name(item): item.trafficPercent for item in canaries}
+    shares = {context.get_backend_name("predictor"): 100 - sum(shares.values()), **shares}
+    return max(shares, key=shares.__getitem__)
+
+
+def _advance(context: RoutingContext, split: InClusterRouting, version: str) -> alias_moves.Move:
+    """Return the alias's next step towards its gateway, or else towards the version."""
     service, reader, wait = context.service, context.reader, context.draft.alias_wait
-    name, gateway = stored_alias.get_name(service), split.routed_gateway
+    current = stored_alias.read_gateway_host(service, reader)
+    gateway = current if wait.holds_target else split.alias_gateway and split.alias_gateway.host
+    direct = naming.internal_host(version, service.namespace, reader.settings.cluster_domain)
+    if wait.now is None:
+        return alias_moves.Move(gateway or direct)
+    is_failing = split.obstacle is not None and split.obstacle.fails_calls
+    is_urgent = not gateway and (is_failing or not current)
+    return alias_moves.advance(service, gateway or direct, reader, wait.now, is_urgent=is_urgent)
+
+
+def _build_cluster_ip(context: RoutingContext, version: str) -> Iterator[Child]:
+    """Yield a Service that maps port 80 to a version's pods, if their own one is headless."""
+    service, reader = context.service, context.reader
+    ref = stored_alias.get_ref(service)._replace(name=f"{service.name}{CLUSTER_IP_SUFFIX}")
+    stored, own = reader.get(ref), reader.get(ref._replace(name=version)) or {}
+    is_taken = stored is not None and not stored_alias.is_own(stored, service)
+    if service_ports.find_headless_port(own) is not None and not is_taken:
+        metadata = {"name": ref.name, "namespace": ref.namespace}
+        body = {
+            "apiVersion": "v1",
+            "kind": "Service",
+            "metadata": {**metadata, "ownerReferences": [service.owner.reference()]},
+            "spec": {key: own["spec"].get(key) for key in ("ports", "selector")},
+        }
+        yield Child(ref, body, "routes")
+
+
+def _build_alias_route(
+    context: RoutingContext, split: InClusterRouting, move: alias_moves.Move
+) -> Route:
+    """Return the alias's route at the gateway, or else one without hosts, with its records."""
+    service, reader, wait = context.service, context.reader, context.draft.alias_wait
+    name, gateway = stored_alias.get_ref(service).name, split.routed_gateway
     route = Route(service.ref._replace(name=name), service.owner, ())
+    records = {alias_service.MOVED_AT: format_timestamp(move.since)} if move.since else {}
     if gateway:
         context = replace(context, provider=gateway.provider, forwarding=None)
         names = (gateway.name, *wait.former_gateways)
         entries = tuple(GatewayRef("gateway", item, reach="local") for item in names)
-        hosts = in_cluster.list_alias_hosts(service, reader)
-        group = HostGroup(hosts, entries, _build_alias_rules(context))
+        rules = _split_rules(standard_routes.build_protocol_rules(context, "predictor"), context)
+        group = HostGroup(
+            in_cluster.list_alias_hosts(service, reader), entries, (_PROBE_RULE, *rules)
+        )
         route = label_private(standard_routes.build_route(context, name, (group,)))
-    if result := _select_record(split, context):
-        record = alias_service.PROBE_RESULT, stored_alias.format_result(result)
-        route = replace(route, annotations=(*route.annotations, record))
-    target = split.alias_gateway.host if split.alias_gateway else ""
-    if wait.holds_target:
-        target = stored_alias.read_gateway_host(service, reader)
-    predictor = context.get_backend_name("predictor")
-    direct = naming.internal_host(predictor, service.namespace, reader.settings.cluster_domain)
-    return replace(route, alias=target or direct)
-
-
-def _select_record(split: InClusterRouting, context: RoutingContext) -> AliasProbeResult | None:
-    """Return the probe's result that a restart must not forget, if there is one."""
-    if split.obstacle:
-        return split.probe_result
-    if context.draft.alias_wait.is_returning:
-        return RETURNED
-    return None if split.is_confirmed or context.draft.alias_wait.holds_target else PENDING
-
-
-def _build_alias_rules(context: RoutingContext) -> tuple[Rule, ...]:
-    """Return the weighted rules. Probes skip the canary of a plan, whose gates would count them."""
-    rules = standard_routes.build_protocol_rules(context, "predictor")
-    weighted = _split_rules(rules, context)
-    if not rollouts.has_plan_or_state(context.service.raw):
-        return weighted
-    matches = (Match(headers=(HeaderMatch(PROBE_HEADER, "exact", "true"),)),)
-    return (replace(rules[-1], name="probe", matches=matches), *weighted)
+        if split.is_tested and (split.obstacle or move.target != gateway.host):
+            records[alias_service.TESTED_GATEWAY] = gateway.host
+    result = split.probe_result if split.obstacle else None
+    if split.alias_gateway and not (split.is_confirmed or wait.holds_target):
+        result = PENDING
+    if result:
+        records[alias_service.PROBE_RESULT] = f"{result.verdict}: {result.text}"
+    return replace(route, alias=move.target, annotations=(*route.annotations, *records.items()))
 
 
 def _split_rules(rules: tuple[Rule, ...], context: RoutingContext) -> tuple[Rule, ...]:

@@ -10,7 +10,6 @@ from ingressctl.api.switches import Switch
 from ingressctl.core import naming
 from ingressctl.core.model import HostGroup, Route
 from ingressctl.core.provider import Readiness
-from ingressctl.core.results.alias_probes import AliasProbe
 from ingressctl.core.results.gateway_waits import GatewayWait
 from ingressctl.core.results.outcome import KEEP_ALL, Finding, PrunePolicy
 from ingressctl.core.values import Value
@@ -35,10 +34,7 @@ class Selection(Value, frozen=True):
     keep: PrunePolicy = PrunePolicy()
     verdict: Readiness = Readiness.accepted()
     """Whether the public routes serve. A service that should have none counts as served."""
-    in_cluster_verdict: Readiness = Readiness.accepted()
-    """Whether the route for callers in the cluster serves, if there is one."""
-    alias_provider: str = ""
-    alias_probe: AliasProbe | None = None
+    internal: in_cluster_routes.InClusterRoutes = in_cluster_routes.InClusterRoutes()
     is_exposed: bool = True
     has_top_level_route: bool = False
     """Whether the service's own host and path are routed, although the verdict may be open."""
@@ -58,9 +54,7 @@ def select_routes(context: RoutingContext) -> Selection | naming.InvalidNameErro
         keep=replace(
             public.keep, names=public.keep.names | internal.kept_names, excluded=internal.closing
         ),
-        in_cluster_verdict=internal.verdict,
-        alias_provider=internal.alias_provider,
-        alias_probe=internal.probe,
+        internal=internal,
     )
 
 

@@ -27,8 +27,10 @@ def report(
         selection.routes,
         selection.keep,
         selection.findings,
-        alias_provider=selection.alias_provider,
-        alias_probe=selection.alias_probe,
+        alias_provider=selection.internal.alias_provider,
+        alias_probe=selection.internal.probe,
+        children=selection.internal.children,
+        patches=selection.internal.restarts,
     )
     if not selection.verdict.ready:
         if selection.has_top_level_route and (url := _build_path_url(context)):
@@ -36,8 +38,8 @@ def report(
         return _report_unready(result, selection.verdict, context)
     if errors := _publish(selection, context):
         return replace(result, errors=errors)
-    if context.draft.conditions.is_true("IngressReady") and not selection.in_cluster_verdict.ready:
-        return _report_unready(result, selection.in_cluster_verdict, context)
+    if context.draft.conditions.is_true("IngressReady") and not selection.internal.verdict.ready:
+        return _report_unready(result, selection.internal.verdict, context)
     return result
 
 

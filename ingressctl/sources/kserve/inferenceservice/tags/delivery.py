@@ -15,7 +15,7 @@ from ingressctl.api.switches import Switch
 from ingressctl.core.calls import backends, callers
 from ingressctl.core.calls.backends import Identity
 from ingressctl.core.snapshot import Reader
-from ingressctl.sources.kserve.inferenceservice.alias import in_cluster
+from ingressctl.sources.kserve.inferenceservice.alias import in_cluster, stored_alias
 from ingressctl.sources.kserve.inferenceservice.tags import names, sole_version, transformers
 from ingressctl.sources.kserve.inferenceservice.workloads import split_bypass
 
@@ -61,10 +61,15 @@ def list_for_address(
     """Return the tags of the only version that answers an untagged call in Standard mode."""
     canaries = [get_text(item, "name") for item in list_items(status, "canaryStatuses")]
     stable = frozenset(names.list_stable_tags(service, status))
+    unknown = frozenset() if canaries or service.canaries else stable
     if called is None or called.owner != service.ref or called.role == "pods":
-        return frozenset() if canaries or service.canaries else stable
+        return unknown
     if called.role == "address" or is_split(service, called, caller, reader):
         return sole_version.list_standard_tags(service, status)
+    if called.role == "alias" and (target := stored_alias.read_target(service, reader)):
+        called = backends.identify_own(service.raw, target.partition(".")[0])
+        if called is None or stored_alias.read_move_time(service, reader):
+            return unknown
     is_canary = called.role == "canary" or called.variant in canaries
     if is_canary or (called.role == "tag" and called.variant not in stable):
         return frozenset((called.variant,))
@@ -75,7 +80,7 @@ def is_split(service: InferenceService, called: Identity, caller: Call, reader: 
     """Return whether a call of one of the predictor's Services passes a weighted route."""
     split = in_cluster.select(service, reader)
     if called.role == "alias":
-        return bool(split.alias_gateway) and not in_cluster.is_awaiting_probe(service, reader)
+        return bool(split.alias_gateway) and not stored_alias.may_miss_gateway(service, reader)
     return called.role == "component" and split_bypass.is_meshed(service, split, caller, reader)
 
 

@@ -20,7 +20,7 @@ from ingressctl.core.calls import callers
 from ingressctl.core.kinds import DEPLOYMENT, KNATIVE_REVISION, KNATIVE_SERVICE, POD
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.status import workload_progress
-from ingressctl.sources.kserve.inferenceservice.alias import in_cluster
+from ingressctl.sources.kserve.inferenceservice.alias import in_cluster, stored_alias
 from ingressctl.sources.kserve.inferenceservice.alias.local_gateway import LocalGateway, Obstacle
 from ingressctl.sources.kserve.inferenceservice.workloads import caller_edits, split_bypass
 
@@ -44,6 +44,9 @@ def describe_remedy(service: InferenceService, mode: str, reader: Reader) -> str
 def does_deployment_forward(service: InferenceService, reader: Reader) -> bool:
     """Return whether a tag passes a Standard-mode transformer. Raises ConfigError."""
     if not is_declared(service) or _check_calls(service, "Standard", reader):
+        return False
+    is_moved = _calls_alias(service.raw, service, reader) or in_cluster.has_moved(service, reader)
+    if is_moved and stored_alias.may_miss_gateway(service, reader):
         return False
     alias = in_cluster.resolve_service_name(service, "transformer", "", reader)
     return all(

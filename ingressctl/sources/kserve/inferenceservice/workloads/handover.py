@@ -276,7 +276,7 @@ def _is_called(scope: ServiceScope, name: str, by: Container[str] = OPTIONAL_COM
         scope.service.object_name(item) for item, _ in scope.service.components if item in by
     )
     references = [address, *(scope.get_deployment(item).get("spec") for item in components)]
-    if has_service_reference(references, stored_alias.get_name(scope.service)):
+    if has_service_reference(references, stored_alias.get_ref(scope.service).name):
         references.append(kserve_backends.find_routed_predictor(scope))
     return has_service_reference(references, name)
 

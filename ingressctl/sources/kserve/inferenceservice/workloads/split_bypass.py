@@ -10,6 +10,7 @@ from ingressctl.api import calls
 from ingressctl.api.calls import Call
 from ingressctl.api.formats.mappings import list_items
 from ingressctl.api.kserve.inferenceservices import InferenceService, parse_lenient
+from ingressctl.api.kserve.rollouts import PLAN_ANNOTATION
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, annotations_of, labels_of
 from ingressctl.api.switches import Switch
@@ -92,7 +93,12 @@ def find_total_bypass(service: InferenceService, reader: Reader) -> Bypass | Non
     if _lacks_weights(provider, reader):
         return Bypass("all callers", f"provider {provider} has no weights; {_suggest_providers()}")
     bypasses = list(find_bypasses(service, reader))
-    if in_cluster.select(service, reader).alias_gateway and in_cluster.is_named(service, reader):
+    split = in_cluster.select(service, reader)
+    if split.alias_gateway and in_cluster.is_named(service, reader):
+        return None
+    has_all = any(item.trafficPercent >= FULL_PERCENT for item in service.canaries)
+    is_exact = has_all and split.is_kept and PLAN_ANNOTATION not in service.annotations
+    if is_exact and find_fallback_canary(service, reader):
         return None
     for bypass in bypasses:
         if bypass.caller in (TRANSFORMER, _ALL_CALLERS):
@@ -105,6 +111,15 @@ def find_total_bypass(service: InferenceService, reader: Reader) -> Bypass | Non
     return None
 
 
+def find_fallback_canary(service: InferenceService, reader: Reader) -> str:
+    """Return the canary that gets all calls of the alias's callers if those avoid the gateway."""
+    if not (in_cluster.is_named(service, reader) or in_cluster.has_moved(service, reader)):
+        return ""
+    shares = {str(item.predictor.name): item.trafficPercent for item in service.canaries}
+    shares = {"": FULL_PERCENT - sum(shares.values()), **shares}
+    return max(shares, key=shares.__getitem__)
+
+
 def find_bypasses(service: InferenceService, reader: Reader) -> Iterator[Bypass]:
     """Yield the in-cluster callers that avoid the split. Raises ConfigError."""
     split = in_cluster.select(service, reader)
@@ -114,7 +129,7 @@ def find_bypasses(service: InferenceService, reader: Reader) -> Iterator[Bypass]
         return
     alias = in_cluster.get_route_name(service)
     known = list(_list_callers(service, reader))
-    if not split.alias_gateway:  # the alias leads to the predictor's Service
+    if not split.alias_gateway:  # the alias leads to one version
         known += (
             call
             for call in callers.list_callers(service, alias, reader)
@@ -177,7 +192,7 @@ def is_address_split(service: InferenceService, reader: Reader) -> bool:
 
 def is_moving(service: InferenceService, reader: Reader) -> bool:
     """Return whether the calls that the controller moves to the gateway have yet to arrive."""
-    if in_cluster.is_awaiting_probe(service, reader):
+    if in_cluster.is_arriving(service, reader):
         return True
     if not (reader.snapshot.is_live and "workloads" in reader.settings.write):
         return False

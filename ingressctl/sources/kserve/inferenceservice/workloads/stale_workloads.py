@@ -6,6 +6,7 @@ extend this to other workloads. Only objects that the service controls are consi
 
 from collections.abc import Collection
 
+from ingressctl.api.kserve.derived_names import CLUSTER_IP_SUFFIX
 from ingressctl.api.observed_generation import is_observed
 from ingressctl.api.refs import Raw, Ref, is_alias, kind_of, labels_of, ref_of
 from ingressctl.api.switches import Switch
@@ -33,7 +34,7 @@ def list_stale(
         ref_of(obj)
         for obj in scope.reader.owned(scope.service.owner, but=desired)
         if _is_workload(obj)
-        and ref_of(obj).name not in kept
+        and ref_of(obj).name not in (*kept, f"{scope.service.name}{CLUSTER_IP_SUFFIX}")
         and _can_prune(obj, scope)
         and _can_prune_autoscaler(obj, desired, scope)
     ]

@@ -30,6 +30,7 @@ from ingressctl.core.results.outcome import Child
 from ingressctl.core.routing import removed_tags
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.status import conditions, stored_routes, workload_progress
+from ingressctl.sources.kserve.inferenceservice.alias import stored_alias
 from ingressctl.sources.kserve.inferenceservice.podspec import pods
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
 from ingressctl.sources.kserve.inferenceservice.workload import COMPONENT_LABEL
@@ -111,6 +112,11 @@ def _select_used(
     published = get_mapping(scope.service.status, "address").get("url")
     address = calls.parse_host(urls.get_host(str(published or "")), scope.service.namespace)
     used = {address.name} if address else set()
+    # So do those of an alias that falls back, and DNS caches outlast its move.
+    used.add(stored_alias.read_target(scope.service, scope.reader).partition(".")[0])
+    moved = stored_alias.read_move_time(scope.service, scope.reader)
+    if waits.wait(waits.DNS_SECONDS, moved, scope.reader, now):
+        used |= {name for name in stale if stale[name].component == "predictor"}
     # A caller uses its current targets, and during its update also those that it may have had.
     for caller in _list_running_callers(scope, stale, now):
         used |= caller.services
@@ -178,7 +184,7 @@ def _list_running_callers(
         for workload in _list_workloads(reader.owned(owner_of(owner))) if owner else ():
             if labels_of(workload).get(COMPONENT_LABEL) in OPTIONAL_COMPONENTS:
                 services = _list_called([workload], service.namespace)
-                is_updating = _is_updating(workload, reader, now)
+                is_updating = waits.wait_for_update(workload, reader, now)
                 yield _RunningCaller(services, is_updating, [workload], ("predictor",))
 
     # A graph that is being updated may have called the service before its edit.
@@ -223,7 +229,7 @@ def has_earlier_routers(graph: Raw, reader: Reader, now: datetime) -> bool:
     """
     routers, config_maps = _list_router_parts(graph, reader)
     return any(
-        (get_generation(router) != 1 and _is_updating(router, reader, now))
+        (get_generation(router) != 1 and waits.wait_for_update(router, reader, now))
         or not _has_current_graph(router, config_maps)
         for router in routers
     )
@@ -262,16 +268,6 @@ def _is_settled(graph: Raw, reader: Reader, now: datetime) -> bool:
     return not waits.wait_for_settling(
         parse_timestamp(ready.get("lastTransitionTime")), reader, now
     )
-
-
-def _is_updating(workload: Raw, reader: Reader, now: datetime) -> bool:
-    """Return whether pods of an earlier template may still serve.
-
-    They do so for a moment after the status has stopped counting them.
-    """
-    if workload_progress.may_serve_earlier_template(workload):
-        return True
-    return waits.wait_for_settling(workload_progress.get_finish_time(workload), reader, now)
 
 
 def _is_reloading(ingress: Raw, reader: Reader, now: datetime) -> bool:

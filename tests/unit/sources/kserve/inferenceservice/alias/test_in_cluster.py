@@ -460,9 +460,12 @@ def test_false_restores_the_address_but_keeps_the_alias():
 @every_provider
 def test_a_later_policy_leads_the_alias_to_the_predictor(provider):
     cluster = InCluster(provider, transformer=transformer())
+    called = predictor_url(cluster)
     cluster.add(network_policy(ingress=OWN_PODS))
-    assert predictor_url(cluster) == DIRECT
+    assert predictor_url(cluster) == called != DIRECT
     assert cluster.specs[ALIAS] == FALLBACK
+    cluster.annotate("false")
+    assert predictor_url(cluster) == DIRECT
     assert [ref for ref in cluster.specs if ref.name == ALIAS.name] == [ALIAS]
     assert "incluster" not in str([route.groups for route in cluster.xds])
 

@@ -85,10 +85,10 @@ def test_local_dependencies_are_rendered_and_remote_ones_are_not_fetched():
         write(chart("charts/all", ROLE, dependencies=[local, remote]))
 
     write(chart())
-    write_umbrella("1.0.0")
+    write_umbrella("0.21.0")
     assert list_hosts() == {"all.default.example.com"}
     commit()
-    write_umbrella("2.0.0")
+    write_umbrella("0.21.1")
     (message,) = list_unchecked()
     assert "the change to charts/all/Chart.yaml is" in message
 

@@ -228,7 +228,25 @@ ALIAS_NOT_CREATED = define(
 `NAME-incluster`. Only ingressctl's controller creates that Service, when it writes the routes.
 Without it, the calls fail. With `--setup kserve`, `check` therefore lists every caller of an alias.
 
-Example: A transformer has `--predictor_host=iris-incluster.demo` on a cluster with only KServe.
+Example: The transformer calls the alias on a cluster with only KServe.
+
+```yaml
+apiVersion: serving.kserve.io/v1beta1
+kind: InferenceService
+metadata: {name: iris, namespace: demo}
+spec:
+  predictor:
+    model: {modelFormat: {name: sklearn}, storageUri: gs://models/iris/1}
+  transformer:
+    containers:
+      - name: kserve-container
+        image: registry.example.com/prepare:1
+        args: [--predictor_host=iris-incluster.demo]
+```
+
+```sh
+ingressctl check -f example.yaml --against none --setup kserve
+```
 
 Fix: Make the edit in the `help` line, after which the caller reaches only the stable predictor. Or
 let ingressctl take over the routes first, as docs/install/from-kserve.md describes.

@@ -108,6 +108,10 @@ def _leave_tag_route(stored):
     route["spec"]["hostnames"] = ["stable-m-predictor-team-a.example.com"]
 
 
+def _leave_alias_as_address(stored):
+    stored[SERVICE]["status"]["address"] = {"url": "http://m-incluster.team-a.svc.cluster.local"}
+
+
 def _scale_to_zero(stored):
     patch = {"spec": {"predictor": {"minReplicas": 0}}}
     return [apply_merge_patch(stored[SERVICE], patch)]
@@ -145,6 +149,7 @@ def _call_private_service(stored):
 _VARIATIONS = (
     ("kserve Standard healthy", _leave_canary_weight, "kserve"),
     ("kserve Standard healthy", _leave_tag_route, "kserve"),
+    ("kserve Standard healthy", _leave_alias_as_address, "kserve"),
     ("kserve Standard healthy", _scale_to_zero, "kserve"),
     ("kserve Knative healthy", _choose_autoscaler, "kserve"),
     ("beside Knative transformer-removed", _make_private, "kserve"),

@@ -57,12 +57,7 @@ def check(context: KServeContext) -> Iterator[Finding]:
             caller = (
                 "the transformer" if service.spec.transformer else "every client of its address"
             )
-            remedy = (
-                "while ingressctl's controller runs, have it move the callers back with `kubectl "
-                f"annotate inferenceservice {service.name} -n {service.namespace} --overwrite "
-                f"{in_cluster.ANNOTATION}=false`"
-            )
-            yield _report(service.ref, caller, remedy, service, context)
+            yield _report(service.ref, caller, _describe_move(service), service, context)
 
 
 def is_created(service: InferenceService, context: KServeContext) -> bool:
@@ -118,6 +113,15 @@ def _describe_edit(call: Call, service: InferenceService, context: KServeContext
         return f"have the route forward to Service {service.object_name('predictor')}"
     words, command = caller_edits.describe_return(call, service, context.reader)
     return f"{words} in the manifest, or if you apply none, with `{command}`"
+
+
+def _describe_move(service: InferenceService) -> str:
+    if in_cluster.get_setting(service) == "false":
+        return "wait until ingressctl's controller has moved the callers back"
+    return (
+        "while ingressctl's controller runs, have it move the callers back: kubectl annotate "
+        f"isvc {service.name} -n {service.namespace} --overwrite {in_cluster.ANNOTATION}=false"
+    )
 
 
 def _report(

@@ -25,6 +25,7 @@ FOREIGN_FLAGS = {
     "--field-manager",
     "--force",
     "--from-backup",
+    "--http_port",
     "--include-namespaces",
     "--kube-version",
     "--model_id",

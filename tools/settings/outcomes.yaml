@@ -13,7 +13,7 @@
 - settings: "ingress:cors"
   cells: ingress
   reported: true
-- settings: "ingress:enableLLM* modelBased* lora*"
+- settings: "ingress:enableLLM* modelBased* lora* routeRuleNaming"
   cells: "*"
   inert: It applies only to LLMInferenceServices.
 - settings: "ingress:enableGatewayApi ingressDomain domainTemplate disableIngressCreation"

@@ -45,6 +45,7 @@
 "ingress:modelBasedRoutingHeaderName": {value: X-Model}
 "ingress:modelBasedRoutingMode": {value: disabled}
 "ingress:loraModelRoutingStrategy": {value: regex}
+"ingress:routeRuleNaming": {value: unique}
 
 # Workloads
 "deploy:defaultDeploymentMode": {value: {Standard: Knative, Knative: Standard}}
@@ -106,6 +107,7 @@
 "storageInitializer:ociModelMode": {value: native}
 "storageInitializer:ociInsecureRegistry": {value: true, given: {"storageInitializer:ociModelMode": fetch}}
 "storageInitializer:uidModelcar": {value: 2000}
+"storageInitializer:modelVolumeSource": {value: {emptyDir: {medium: Memory}}}
 "agent:*": {given: &logger {"spec:logger": {predictor: {logger: {mode: all}}}}}
 "logger:*": {given: *logger}
 "logger:defaultUrl": {value: "http://sink.lab"}

@@ -102,10 +102,12 @@ def test_on_gateway_api_the_charts_gateway_is_only_the_public_one():
     assert ingress["localGateway"] == config.local.entry.name
 
 
-def test_beside_kserve_only_knatives_kinds_are_mutated_and_no_config_map_is_written():
+def test_beside_kserve_only_canaries_and_knatives_kinds_are_mutated_and_no_config_map_is_written():
     objects = charts.render(charts.SETS["serving beside kserve"])
     mutating = charts.find_object(objects, "MutatingWebhookConfiguration", "ingressctl-ingressctl")
-    serving, traffic = mutating["webhooks"]
+    (canaries,) = (item for item in mutating["webhooks"] if item["name"].startswith("canary-"))
+    serving, traffic = (item for item in mutating["webhooks"] if item is not canaries)
+    assert canaries["failurePolicy"] == "Ignore"
     assert (serving["failurePolicy"], traffic["failurePolicy"]) == ("Fail", "Ignore")
     rules = (*serving["rules"], *traffic["rules"])
     assert all(rule["apiGroups"][0].endswith("knative.dev") for rule in rules)

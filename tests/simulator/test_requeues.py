@@ -5,8 +5,10 @@ from dataclasses import replace
 
 import pytest
 
-from ingressctl.api.refs import ref_of
+from ingressctl.api.refs import annotations_of, ref_of
 from ingressctl.cluster.controller.gateway_probe import GatewayProber
+from ingressctl.core import waits
+from ingressctl.core.routing.alias_service import MOVED_AT
 from tests import tiers
 from tests.simulator import crowded_namespace as crowd
 from tests.simulator import installations
@@ -119,6 +121,10 @@ DRAWS = (
 )
 
 
+def is_alias_moving(cluster):
+    return any(MOVED_AT in annotations_of(obj) for obj in cluster.api.objects.values())
+
+
 @pytest.mark.parametrize("seed", tiers.sample(range(12)))
 def test_a_resync_changes_nothing_once_a_change_has_settled(seed):
     rng, installation = random.Random(seed), crowd.INSTALLATIONS[seed % len(crowd.INSTALLATIONS)]
@@ -134,6 +140,10 @@ def test_a_resync_changes_nothing_once_a_change_has_settled(seed):
                 added += {ref_of(change)} - permanent - {*added}
                 cluster.apply(change)
             cluster.settle()
+            if is_alias_moving(cluster):  # the pods of its callers are replaced after a wait
+                cluster.run(waits.DNS_SECONDS)
+                cluster.settle()
+                assert not is_alias_moving(cluster), (step, change)
             settled = len(cluster.api.writes)
             effective += settled > before
 

@@ -11,7 +11,7 @@ RELEASE_LACKS_FEATURE = define(
 )
 """Cause: A manifest or the configuration relies on a feature that the cluster's release of KServe
 lacks, so the prediction leaves it out. docs/reference/kserve-releases.md lists the features. The
-level is `info` if only a published address differs.
+level is `info` if only a published address or the traces differ.
 
 Example: KServe 0.20 starts the pods of `spec.canary`, but routes no request to them.
 

@@ -79,7 +79,7 @@ def test_every_command_reports_the_setup_once(api, tmp_path, command, installed,
     api.manifests += [*installed, stored()]
     kubeconfig = api.kubeconfig(tmp_path / "config", namespace="team-a")
     result = run(*command.split(), "--kubeconfig", kubeconfig)
-    assert result.err.count(f"notice: set-up: {line}; assuming KServe 0.20") == 1, result.err
+    assert result.err.count(f"notice: set-up: {line}; assuming KServe 0.21") == 1, result.err
 
 
 @pytest.mark.parametrize(

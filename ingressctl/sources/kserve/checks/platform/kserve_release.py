@@ -21,7 +21,8 @@ from ingressctl.sources.kserve.checks.platform import recorded_modes
 from ingressctl.sources.kserve.common import configuration, release_gaps
 from ingressctl.sources.kserve.inferenceservice import service_ports
 
-_ADDRESS_FEATURES = frozenset({Feature.HTTP_ADDRESS, Feature.HEADLESS_PORT})
+_MINOR_FEATURES = frozenset({Feature.HTTP_ADDRESS, Feature.HEADLESS_PORT, Feature.TRACING})
+"""Without these, every request is still answered."""
 
 _Use = tuple[Feature, Ref, str]
 """A feature, with the object and the field that rely on it."""
@@ -41,7 +42,7 @@ def check(context: KServeContext) -> Iterator[Finding]:
     for feature, ref, path in uses:
         if feature in lacking:
             finding = release_gaps.report(feature, ref, context.reader, path=path)
-            yield finding.lower_if(feature in _ADDRESS_FEATURES)
+            yield finding.lower_if(feature in _MINOR_FEATURES)
 
 
 def _check_config(release: Release, context: KServeContext) -> Iterator[Finding]:

@@ -54,7 +54,8 @@ async def test_annotations_are_removed_when_running_alone(server, kubeconfig):
         async with running_replica(kubeconfig, beside()):
             await eventually("ready", lambda: annotations(server).get(READY) == "True")
         async with running_replica(kubeconfig):
-            await eventually("cleanup", lambda: annotations(server) == KSERVE_STATUS["annotations"])
+            expected = {**KSERVE_STATUS["annotations"], "ingressctl.dev/kept-templates": "{}"}
+            await eventually("cleanup", lambda: annotations(server) == expected)
     assert (
         server.get("InferenceService", "iris")["status"]["url"] == "http://iris-team-a.example.com"
     )

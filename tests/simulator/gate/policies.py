@@ -45,7 +45,7 @@ class GuardedNetwork(Network):
         with self._send_from(ACTIVATOR_NAMESPACE, *self._clients):
             return super()._enter_activator(namespace, revision, message)
 
-    def _run(self, program, deployment, message):
+    def _run(self, program, deployment, message, pods=None):
         labels = labels_of(self._api.objects[deployment]["spec"]["template"])
         for policy in self._repository.network_policies:
             is_selected = labels.get("serving.kserve.io/inferenceservice") == policy.target
@@ -53,4 +53,4 @@ class GuardedNetwork(Network):
             if is_selected and not is_admitted:
                 return message.fail(504, f"a NetworkPolicy keeps {self._clients} from {deployment}")
         with self._send_from(deployment.namespace):
-            return super()._run(program, deployment, message)
+            return super()._run(program, deployment, message, pods)

@@ -20,6 +20,7 @@ CHART = Path(__file__).parents[3] / "templates" / "chart"
 UNREACHABLE = "no endpoints available"
 _HANDLERS = {
     "/mutate": "mutate",
+    "/mutate-canaries": "mutate_canaries",
     "/validate": "validate",
     "/mutate-rollouts": "mutate_rollout",
     "/validate-rollouts": "validate_rollout",

@@ -141,7 +141,7 @@ A stored object as JSON, or {} if it is missing or may not be read. The argument
 {{- $routes := include "ingressctl.storedRoutes" (dict "root" $ "provider" $provider "gateway" $candidate) | splitList " " | compact -}}
 {{- with include "ingressctl.localGateway.aliasCalls" (dict "root" $ "routes" $routes) | splitList "\n" | compact -}}
 {{- $problem := printf "this upgrade would delete the cluster-local Gateway %s, through which %s" $candidate (first .) -}}
-{{- $remedy := "Keep localGateway.create and gatewayResource as they are, or first make the edits that `ingressctl check --setup kserve` prints" -}}
+{{- $remedy := "Keep localGateway.create and gatewayResource as they are, or first make the edits that `ingressctl check --setup kserve --against cluster` prints" -}}
 {{- fail (printf "%s. %s. To delete it anyway, add --set 'allowRemoval={gatewayResource}'" $problem $remedy) -}}
 {{- end -}}
 {{- end -}}

@@ -1,9 +1,9 @@
 """Load and describe the service that `ingressctl canary` works on."""
 
-from ingressctl.api.formats.mappings import get_mapping, get_text
+from ingressctl.api.formats.mappings import get_mapping, get_text, list_items
 from ingressctl.api.kserve import inferenceservices
 from ingressctl.api.records import Record, replace
-from ingressctl.api.refs import Raw, Ref, ref_of
+from ingressctl.api.refs import Raw, Ref, annotations_of, ref_of
 from ingressctl.api.schemas import shapes
 from ingressctl.cli import command_state, diagnostics, options, targets
 from ingressctl.cli.exit_status import CommandError
@@ -15,10 +15,12 @@ from ingressctl.extensions.serving.resources import REVISION
 from ingressctl.plan.checks import ignored_settings
 from ingressctl.plan.describe.inspector import Description
 from ingressctl.plan.routing.effective_state import EffectiveState
+from ingressctl.plan.simulate import config_overrides
 from ingressctl.sources import registry
 
 UP_ADDRESS = "127.0.0.1:8080"
 """The default address of `ingressctl up`, which serves a service of files."""
+_STANDARD = "inferenceservice-config.deploy.defaultDeploymentMode=Standard"
 
 
 class Target(Record):
@@ -88,7 +90,21 @@ def find(name: str, context: CommandContext, namespace: str) -> Target:
             raise error
     except inferenceservices.FieldTypeError as error:
         raise CommandError.of(str(error), "correct the field's type") from None
-    return target
+    return _assume_standard_default(target) if target.is_inference_service else target
+
+
+def _assume_standard_default(target: Target) -> Target:
+    """Only Standard mode has `spec.canary`, so that is the default if the files show none."""
+    context, overlaid = target.context, target.context.overlay
+    has_mode = inferenceservices.MODE_ANNOTATION in annotations_of(target.obj)
+    if has_mode or not (context.uses_defaults and list_items(target.obj.get("spec"), "canary")):
+        return target
+    documents = config_overrides.build_documents([_STANDARD], overlaid.snapshot, context.settings)
+    config = [document.obj for document in documents]
+    overlaid = replace(
+        overlaid, base=overlaid.base.overlay(config), snapshot=overlaid.snapshot.overlay(config)
+    )
+    return replace(target, context=replace(context, overlay=overlaid))
 
 
 def with_revisions(target: Target, base: options.BaselineFlags, printer: Printer) -> Target:

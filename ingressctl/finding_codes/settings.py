@@ -270,8 +270,8 @@ UNKNOWN_FIELD = define(
     "{kind} has no field {name!r}{guess}; an unknown field has no effect",
     "{remedy}",
 )
-"""Cause: The manifest has a field that its kind does not have. The API server rejects the object, or
-drops or ignores the field, so the setting never takes effect.
+"""Cause: The manifest has a field that its kind does not have. The API server rejects the object,
+or drops or ignores the field, so the setting never takes effect.
 
 Example: With this misspelling there is no canary, and a new model gets all traffic at once.
 

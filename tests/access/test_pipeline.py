@@ -13,6 +13,7 @@ from ingressctl.reconcile import pipeline
 from tests.access import builders
 from tests.access.builders import EVERYTHING, KEYS, NAMESPACE, NOW
 from tests.access.results import ENVOY, KSERVICE, Result
+from tests.unit.plan.checks import objects
 
 KOURIER = frozenset({ingresses.expand_class("kourier")})
 REQUIRED = [{"namespaces": ["*"], "requireAuthentication": True}]
@@ -172,6 +173,20 @@ def test_a_protected_knative_service_can_have_the_gateway_answer_preflights():
     app = builders.knative_service(annotations=KEYS | {"ingressctl.dev/cors": "https://a.org"})
     result = Result([*builders.configure(), app, builders.secret()])
     assert {access.cors.origins for access in result.public.values()} == {("https://a.org",)}
+
+
+def test_a_direct_domain_mapping_has_the_policy_of_the_route_that_it_copies():
+    flags = objects.config_map("config-features", {"domainmapping-direct-route-traffic": "enabled"})
+    traffic = {"traffic": [{"configurationName": "app", "percent": 100}]}
+    route = objects.obj(KSERVICE[0], "Route", "front", annotations=KEYS, spec=traffic)
+    apps = [builders.knative_service(name, annotations={}) for name in ("app", "other")]
+    domains = [
+        builders.mapping("front.example.org", KSERVICE[0], "Route", "front"),
+        builders.mapping("other.example.org", *KSERVICE, "other"),
+    ]
+    result = Result([*builders.configure()[:-1], flags, *apps, route, builders.secret(), *domains])
+    assert result.public["front.example.org"].api_keys == "keys"
+    assert result.public["other.example.org"] is None
 
 
 def test_a_domain_mapping_cannot_replace_the_policy_of_its_target():

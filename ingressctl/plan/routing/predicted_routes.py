@@ -144,7 +144,10 @@ def _needs_prediction(source: Raw, reader: Reader, followed: Container[Ref] | No
     if not reader.exists(ref):
         return followed is not None or not _has_stored_routes(ref, reader)
     if followed is not None:
-        return ref not in followed and kind_of(source) in (KNATIVE_SERVICE, KNATIVE_ROUTE)
+        has_traffic = kind_of(source) in (KNATIVE_SERVICE, KNATIVE_ROUTE)
+        return ref not in followed and (
+            has_traffic or network_objects.is_direct_mapping(source, reader)
+        )
     return _is_outdated(source, ref, reader)
 
 
@@ -172,7 +175,8 @@ def _is_outdated(source: Raw, ingress: Ref, reader: Reader) -> bool:
         return False
     old, namespace = previous.get(ref_of(source)), settings.knative_namespace
     has_same_config = previous.list(CONFIG_MAP, namespace) == reader.list(CONFIG_MAP, namespace)
-    if old is None or (old == source and has_same_config):
+    is_unchanged = old == source and has_same_config
+    if old is None or (is_unchanged and not network_objects.is_direct_mapping(source, reader)):
         return False
     before = Reader(previous, settings, providers=reader.providers)
     return network_objects.predict(old, before) != network_objects.predict(source, reader)

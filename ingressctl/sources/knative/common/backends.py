@@ -11,7 +11,7 @@ from ingressctl.api import limits
 from ingressctl.api.formats.mappings import get_mapping, list_items
 from ingressctl.api.knative import ingresses, keys, names
 from ingressctl.api.kserve import inferencegraphs, inferenceservices, route_labels
-from ingressctl.api.refs import Raw, Ref, controller_of, is_alias, kind_of, ref_of
+from ingressctl.api.refs import Raw, Ref, controller_of, is_alias, kind_of, labels_of, ref_of
 from ingressctl.core.control_annotations import is_paused
 from ingressctl.core.kinds import DEPLOYMENT, KNATIVE_SERVICE, SERVICE
 from ingressctl.core.route_format import Backend, parse_service
@@ -20,6 +20,7 @@ from ingressctl.core.source import privacy_signs
 from ingressctl.core.source.cluster_local import is_marked_private
 from ingressctl.core.status import stored_routes
 from ingressctl.extensions.kingress import adapter_registry, classes, routes
+from ingressctl.sources.knative.common import direct_mappings
 
 HOLDERS = (inferenceservices.KIND, inferencegraphs.KIND, KNATIVE_SERVICE, ingresses.KIND)
 """The kinds that can declare a policy, in order of precedence."""
@@ -56,6 +57,9 @@ class BackendSearch:
         is_private = bool(rules) and all(rule.is_local for rule in rules)
         public = (*_iter_backends(rule for rule in rules if not rule.is_local), *retained)
         self._is_public = not is_private
+        copied = direct_mappings.list_copied_routes(self._origin, self._reader) if rules else ()
+        for route in copied:
+            self._visit_host(f"{labels_of(route)[keys.ROUTE]}.{self._ref.namespace}")
         self._follow((*public, *_iter_revisions(self._origin)))
         self._is_public = False
         self._follow(_iter_backends(rule for rule in rules if rule.is_local))

@@ -1,4 +1,4 @@
-"""Remove the rules of a Route's KIngress that visibility labels forbid.
+"""Remove the rules of a KIngress that visibility labels forbid.
 
 A label normally reaches a KIngress through several writes: to the Knative Service, the Route and
 the KIngress itself. Any of them can be late or denied, so the labels are read where users set them.
@@ -21,8 +21,9 @@ from ingressctl.core.control_annotations import is_paused
 from ingressctl.core.deferred import DeferredModule
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source import cluster_local, privacy_signs
-from ingressctl.core.status import private_tags
+from ingressctl.core.status import private_tags, stored_routes
 from ingressctl.extensions.serving.resources import KSERVICE, ROUTE, SERVICE
+from ingressctl.sources.knative.common import direct_mappings
 
 if TYPE_CHECKING:
     from ingressctl.extensions.graph_privacy import publication
@@ -76,20 +77,26 @@ def remove(
     # Cluster-local rules keep their header matches, unless a public route forwards to them.
     is_forwarded = is_header_forwarded(ingress, rules[0].hosts, tags, reader)
     return tuple(
-        _remove_header_paths(rule, tags) if is_forwarded or not rule.is_local else rule
+        remove_header_paths(rule, tags) if is_forwarded or not rule.is_local else rule
         for rule in kept
     )
 
 
 def list_private_tags(ingress: Raw, rules: Sequence[Rule], reader: Reader) -> frozenset[str]:
-    """Return the tags with a labeled placeholder, if a request header can select tags."""
+    """Return the tags with a labeled placeholder, if a request header can select tags.
+
+    The KIngress of a direct DomainMapping has the tags of the Route that it copies.
+    """
     if not reader.is_enabled(Switch.HIDE_PRIVATE_TAGS):
         return frozenset()
+    copied = direct_mappings.list_copied_routes(ingress, reader)
+    routes = [(obj, ingresses.parse_rules(obj)) for obj in copied] or [(ingress, rules)]
     return frozenset(
         path.append_headers[TAG_HEADER]
-        for rule in rules
+        for route, route_rules in routes
+        for rule in route_rules
         for path in rule.paths
-        if TAG_HEADER in path.append_headers and _has_private_placeholder(ingress, rule, reader)
+        if TAG_HEADER in path.append_headers and _has_private_placeholder(route, rule, reader)
     )
 
 
@@ -104,6 +111,8 @@ def is_header_forwarded(obj: Raw, hosts: Sequence[str], tags: Set[str], reader: 
     for other in reader.list(ingresses.KIND, ref_of(obj).namespace):
         paths = [path for path in _iter_public_paths(other) if path.rewrite_host in hosts]
         if not paths:
+            if _still_forwards_to(other, hosts, reader):
+                return True
             continue
         overwritten = {
             _get_matched_tag(path) for path in paths if TAG_HEADER in path.append_headers
@@ -147,6 +156,14 @@ def _has_private_placeholder(ingress: Raw, rule: Rule, reader: Reader) -> bool:
     return is_placeholder_private(ingress, rule.hosts[0].partition(".")[0], reader)
 
 
+def _still_forwards_to(ingress: Raw, hosts: Sequence[str], reader: Reader) -> bool:
+    """Return whether a DomainMapping's routes rewrite to hosts that its spec no longer names."""
+    if keys.DOMAIN_MAPPING_NAMESPACE not in labels_of(ingress) or _serves_only_its_spec(ingress):
+        return False
+    backends = stored_routes.iter_backends(ingress, reader)
+    return any(value in hosts for backend in backends for _, value in backend.headers)
+
+
 def _serves_only_its_spec(ingress: Raw) -> bool:
     """Return whether no gateway can still be serving an earlier version of a KIngress."""
     if ingress["metadata"].get("generation", 1) == 1:  # it was never edited
@@ -164,6 +181,7 @@ def _get_matched_tag(path: Path) -> str:
     return path.headers[TAG_HEADER].exact if TAG_HEADER in path.headers else ""
 
 
-def _remove_header_paths(rule: Rule, tags: Set[str]) -> Rule:
+def remove_header_paths(rule: Rule, tags: Set[str]) -> Rule:
+    """Return a rule without the paths on which the header selects one of the tags."""
     paths = tuple(path for path in rule.paths if _get_matched_tag(path) not in tags)
     return replace(rule, http=ingresses.Http(paths))

@@ -50,6 +50,8 @@ def reconcile(obj: Raw, *, reader: Reader, now: datetime) -> Outcome:
     except ResolveError as error:
         state.conditions.set(REFERENCE_RESOLVED, "False", "ResolveFailed", str(error))
         state.errors.append(ReconcileFailure(f"resolving reference: {error}", "routes", "spec.ref"))
+    except kingress.MissingPathsError as error:
+        state.conditions.set(INGRESS_READY, "Unknown", "IngressNotConfigured", str(error))
     except NotOwnedError as error:
         _report_not_owned(state, error)
     except (ConfigError, HttpOptionError) as error:

@@ -3,11 +3,13 @@
 import re
 from typing import NamedTuple
 
+from ingressctl.api.knative import serving_config
 from ingressctl.api.refs import Raw, Ref, kind_of, ref_of
 from ingressctl.core import naming, waits
-from ingressctl.core.kinds import SERVICE
+from ingressctl.core.kinds import KNATIVE_ROUTE, KNATIVE_SERVICE, SERVICE
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.status import route_status
+from ingressctl.sources.knative.common.reconciliation import read_config_map
 
 _URL = re.compile(r"(?:[^:/]+://)?(?P<host>[^/?#]*)(?P<path>[^?#]*)")
 
@@ -49,6 +51,14 @@ def get_target(mapping: Raw) -> Ref:
     fields = (mapping.get("spec") or {}).get("ref") or {}
     namespace, name = fields.get("namespace") or ref_of(mapping).namespace, fields.get("name") or ""
     return Ref(*kind_of(fields), namespace, name)
+
+
+def is_direct(mapping: Raw, reader: Reader) -> bool:
+    """Return whether a DomainMapping copies its target's paths instead of rewriting the Host."""
+    if get_target(mapping).group_kind not in (KNATIVE_SERVICE, KNATIVE_ROUTE):
+        return False
+    features = serving_config.Features(read_config_map(serving_config.FEATURES, reader))
+    return features.is_enabled("domainmapping-direct-route-traffic")
 
 
 def _find_url(mapping: Raw, reader: Reader) -> str:

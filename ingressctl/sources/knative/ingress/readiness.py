@@ -5,6 +5,7 @@ from functools import partial
 from itertools import islice
 from typing import NamedTuple, Protocol
 
+from ingressctl.api.knative import keys
 from ingressctl.api.knative.ingresses import CLUSTER_LOCAL, EXTERNAL, KIngress, Path
 from ingressctl.api.refs import Raw, Ref
 from ingressctl.core.kinds import ENDPOINT_SLICE
@@ -124,8 +125,8 @@ def _list_deniable_hosts(ingress: KIngress, probes: Iterable[Probe]) -> set[str]
     evidence is a cluster-local probe or, for a DomainMapping, the readiness of its target.
     """
     local = set(ingress.list_hosts(CLUSTER_LOCAL))
-    paths = (path for rule in ingress.rules for path in rule.paths)
-    is_mapping = any(path.rewrite_host for path in paths)
+    is_rewritten = any(path.rewrite_host for rule in ingress.rules for path in rule.paths)
+    is_mapping = is_rewritten or keys.DOMAIN_MAPPING_NAMESPACE in ingress.labels
     is_verified = is_mapping or any(host in local for probe in probes for host in probe.hosts)
     return set(ingress.list_hosts(EXTERNAL)) - local if is_verified else set()
 

@@ -103,6 +103,12 @@ def is_served(source: Raw, reader: Reader) -> bool:
     return find_provider(source, reader) in adapter_registry.list_enabled_adapters(reader)
 
 
+def is_direct_mapping(source: Raw, reader: Reader) -> bool:
+    """Return whether an object is a DomainMapping whose routes change with those of its target."""
+    is_mapping = kind_of(source) == resources.DOMAIN_MAPPING.identity
+    return is_mapping and reference.is_direct(source, reader)
+
+
 def get_ingress_ref(source: Raw) -> Ref:
     """Return the KIngress of a Service or DomainMapping."""
     return Ref(*KINGRESS.identity, ref_of(source).namespace, child_ingress.get_name(source))
@@ -150,9 +156,17 @@ def _predict_mapping(mapping: Raw, reader: Reader) -> Prediction:
         "metadata": {"name": target.name, "namespace": target.namespace},
         "status": {"address": {"url": address.get("url") or f"http://{host}"}},
     }
-    inputs = (claim, addressable)
+    inputs: list[Raw] = [claim, addressable]
+    copied = Prediction()
+    if reference.is_direct(mapping, reader):
+        source = reader.get(target._replace(kind=resources.KSERVICE.kind)) or reader.get(target)
+        copied = predict(source, reader) if source else copied
+        ingress = copied.ingress or reader.get(get_ingress_ref(addressable))
+        if ingress is None:
+            return Prediction(unknown=f"it copies the routes of {target}, which are not known")
+        inputs += (ingress, *_list_private_placeholders(addressable, reader))
     outcome = mapping_reconciler.reconcile(mapping, reader=_isolate(inputs, reader), now=_ANY_TIME)
-    return _translate(mapping, outcome, (), reader)
+    return _translate(mapping, outcome, copied.related, reader)
 
 
 def _translate(source: Raw, outcome: Outcome, related: Sequence[Raw], reader: Reader) -> Prediction:

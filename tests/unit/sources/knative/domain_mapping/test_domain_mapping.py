@@ -1,13 +1,16 @@
 import pytest
 
+from ingressctl.core.snapshot import Reader
 from ingressctl.extensions.serving.resources import (
     CERTIFICATE,
     DOMAIN_CLAIM,
     DOMAIN_MAPPING,
     KINGRESS,
+    SERVICE,
 )
+from ingressctl.sources.knative.domain_mapping import kingress
 from ingressctl.sources.knative.domain_mapping.reconcile import FINALIZER
-from tests.unit.sources.knative.route.cluster import Cluster
+from tests.unit.sources.knative.route.cluster import LATEST, PRIVATE, Cluster
 
 DOMAIN = "iris.example.org"
 AUTOMATIC = {"autocreate-cluster-domain-claims": "true"}
@@ -100,3 +103,59 @@ def test_challenges_are_routed_during_a_renewal():
     )
     assert cluster.list_public_rules(DOMAIN)[DOMAIN][0]["path"] == "/token"
     assert cluster.get(KINGRESS, DOMAIN)["spec"]["tls"]
+
+
+DIRECT = {"domainmapping-direct-route-traffic": "enabled", "tag-header-based-routing": "enabled"}
+PREVIEW = {"revisionName": "iris-0", "tag": "preview", "percent": 0}
+
+
+def build_direct_cluster():
+    cluster = build_cluster()
+    cluster.release("iris-0")
+    cluster.release("iris-1")
+    cluster.route(LATEST, PREVIEW)
+    cluster.configure("config-features", DIRECT)
+    return cluster
+
+
+def list_backends(cluster):
+    paths = cluster.list_public_rules(DOMAIN)[DOMAIN]
+    return [split["serviceName"] for path in paths for split in path["splits"]]
+
+
+def test_a_direct_mapping_copies_the_routes_paths_and_keeps_the_host():
+    cluster = build_direct_cluster()
+    tagged, default = cluster.list_public_rules(DOMAIN)[DOMAIN]
+    assert tagged["headers"] == {"Knative-Serving-Tag": {"exact": "preview"}}
+    assert "rewriteHost" not in default
+    assert default["splits"][0]["appendHeaders"] == {
+        "Knative-Serving-Namespace": "ml",
+        "Knative-Serving-Revision": "iris-1",
+        "K-Original-Host": DOMAIN,
+    }
+    cluster.release("iris-2")
+    assert list_backends(cluster) == ["iris-0", "iris-2"]
+
+
+def test_a_direct_mapping_omits_a_private_tag():
+    cluster = build_direct_cluster()
+    cluster.apply(SERVICE, "preview-iris", metadata={"labels": PRIVATE})
+    assert list_backends(cluster) == ["iris-1"]
+
+
+def test_a_direct_mapping_that_cannot_be_reconciled_loses_a_private_tag():
+    cluster = build_direct_cluster()
+    placeholder = cluster.get(SERVICE, "preview-iris")
+    labels = {**placeholder["metadata"]["labels"], **PRIVATE}
+    labeled = {**placeholder, "metadata": {**placeholder["metadata"], "labels": labels}}
+    reader = Reader(cluster.snapshot.overlay([labeled]), cluster.settings, providers={})
+    (patch,) = kingress.find_visibility(cluster.get(DOMAIN_MAPPING, DOMAIN), reader).withdrawals
+    (path,) = patch.body["spec"]["rules"][0]["http"]["paths"]
+    assert path["splits"][0]["serviceName"] == "iris-1"
+
+
+def test_a_mapping_of_a_kubernetes_service_is_never_direct():
+    cluster = build_direct_cluster()
+    cluster.apply(DOMAIN_MAPPING, DOMAIN, spec={"ref": {"apiVersion": "v1", "kind": "Service"}})
+    (path,) = cluster.list_public_rules(DOMAIN)[DOMAIN]
+    assert path["rewriteHost"] == "iris.ml.svc.cluster.local"

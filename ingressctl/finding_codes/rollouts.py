@@ -57,11 +57,12 @@ FIELD_MANAGER_CONFLICT = define(
     "warning",
     "field manager conflict",
     "{manager} keeps changing {fields} of {object}; pausing writes to it for {seconds} s",
-    "stop the other manager from changing these fields, or annotate the object with "
-    "ingressctl.dev/paused",
+    "stop the other manager from changing these fields (if it is KServe, see IC5721), or annotate "
+    "the object with ingressctl.dev/paused",
 )
 """Cause: Another client keeps changing fields that ingressctl manages. To end the fight, the
-controller stops writing the object for a while, and the other client's values stay.
+controller stops writing the object for a while, and the other client's values stay. If the object
+is a route, its owner is not ready meanwhile.
 
 Example: Argo CD manages a copy of a generated HTTPRoute, and reverts each change of its weights.
 

@@ -13,7 +13,7 @@ from datetime import datetime
 
 from ingressctl.api.kserve import rollouts
 from ingressctl.api.records import replace
-from ingressctl.api.refs import Kind, Raw, Ref, labels_of
+from ingressctl.api.refs import Kind, Raw, Ref, labels_of, version_of
 from ingressctl.cluster.background_task import BackgroundTask
 from ingressctl.cluster.cache.cluster_cache import CacheObserver, ClusterCache
 from ingressctl.cluster.client.api_errors import ApiStatusError
@@ -180,12 +180,13 @@ class Controller:
         self.cache.handle_creation = self._restores.handle_creation
         self._hop_gate = HopGate(self._publisher.is_loading, self.queue)
         self._tasks = tuple(self._create_tasks(client, recorder))
+        self._conflicts = ConflictTracker()
         self._writer = PlanWriter(
             client,
             update_cache=self.cache.record_response,
             version=self.cache.select_version,
             may_write=may_write,
-            conflicts=ConflictTracker(),
+            conflicts=self._conflicts,
         )
 
     def _create_guard(self, recorder: EventRecorder) -> MassChangeGuard:
@@ -372,6 +373,7 @@ class Controller:
 
     async def _execute(self, ref: Ref, obj: Raw, plan: planner.WritePlan) -> WriteResult:
         """Execute a plan. If a host may still be open afterwards, retry without a long backoff."""
+        self._conflicts.observe_config(version_of(self.cache.store.get(self._config) or {}))
         is_written = False
         try:
             write_result = await self._writer.execute(plan, obj, bulk=self.queue.is_bulk(ref))
@@ -525,7 +527,8 @@ class Controller:
     ) -> None:
         """Report the result and schedule the object's next reconcile."""
         all_findings = (*plan.findings, *write_result.findings)
-        ready = _is_ready(plan.status or route_status.decode(obj).get("status") or {}, result)
+        status = plan.status or route_status.decode(obj).get("status") or {}
+        ready = False if write_result.contested else _is_ready(status, result)
         self.metrics.routes.record(
             ref, result.outcome.routes, ready if result.policy.serves_routes else None, all_findings
         )

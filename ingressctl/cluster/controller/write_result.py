@@ -31,6 +31,8 @@ class WriteResult:
     refused: list[Ref] = field(default_factory=list)
     omitted: list[Ref] = field(default_factory=list)
     """The rejected objects that nothing else waits for. They are retried too."""
+    contested: list[Ref] = field(default_factory=list)
+    """The routes that another writer keeps reverting. They end Ready, but block no other write."""
     writes: int = 0
     skipped_ports: list[Ref] = field(default_factory=list)
     """Services whose ports were not updated because of a conflict with another writer."""
@@ -71,18 +73,19 @@ def select_status(
 def _build_status(
     plan: WritePlan, obj: Raw, result: WriteResult, now: datetime
 ) -> Mapping[str, Any] | None:
-    """Return the planned status, marked as not ready if any write was rejected."""
+    """Return the planned status, marked as not ready if a write was rejected or reverted."""
     status, stored = plan.status, obj.get("status") or {}
-    if not (result.refused and (plan.ready_condition or plan.report_rejection)):
+    failed = (*result.refused, *result.contested)
+    if not (failed and (plan.ready_condition or plan.report_rejection)):
         return status
     causes = [
         finding
         for finding in result.findings
-        if finding.code in REJECTION_REASONS and finding.refs[0] in result.refused
+        if finding.code in REJECTION_REASONS and finding.refs[0] in failed
     ]
     causes.sort(key=lambda finding: finding.refs)  # a changing message would cause another write
     rejection = finding_facts.WRITE_REJECTION.read(causes[0])
-    if all(ref.group_kind in plan.additional_kinds for ref in result.refused):
+    if all(ref.group_kind in plan.additional_kinds for ref in failed):
         new_status: Mapping[str, Any] = conditions.set_informational(
             status if status is not None else stored,
             conditions.ADDITIONAL_ROUTES_READY,

@@ -42,6 +42,7 @@ from ingressctl.core.drift import leftovers, managed_fields
 from ingressctl.core.results.outcome import Patch
 from ingressctl.core.store import serialization
 from ingressctl.core.store.serialization import ObjectScanner, StoreItem
+from ingressctl.finding_codes import codes
 from ingressctl.reconcile.diff import sync_and_prune, workload_updates
 from ingressctl.reconcile.resources import kinds, rbac
 from ingressctl.reconcile.writes.safe_pruning import Delete
@@ -155,7 +156,7 @@ class PlanWriter:
             )
         if plan.edits and not result.refused:
             await run_all(partial(self._edit, edit, manager, result) for edit in plan.edits)
-        if plan.status is not None or result.refused:
+        if plan.status is not None or result.refused or result.contested:
             new_status = select_status(plan, obj, result, self._client.now())
             async with limiter:
                 obj = await self._patch_status(obj, new_status, manager, result) or obj
@@ -350,7 +351,10 @@ class PlanWriter:
             live = await self._read(owner.ref, owner.api_version)
             if live is None or is_terminating(live) or uid_of(live) != owner.uid:
                 return
-        result.findings += self._conflicts.get_findings(apply.ref)
+        found = self._conflicts.get_findings(apply.ref)
+        result.findings += found
+        if apply.is_route and any(item.code == codes.FIELD_MANAGER_CONFLICT for item in found):
+            result.contested.append(apply.ref)
 
     async def _has_uncached_conflict(self, apply: Apply, owner: Owner) -> bool:
         """Return whether another owner's uncached object has the name of one to create.

@@ -474,7 +474,7 @@ def _list_applies(
     Routes with external weights are pinned to their resourceVersion, so that the copied weights
     cannot overwrite newer ones.
     """
-    pinned = set(map(ref_of, result.output.objects)) if has_external_weights else ()
+    routes = set(map(ref_of, result.output.objects))
     # No caller moves to an alias that does not exist, so a quota that refuses it does no harm.
     aliases = {
         route.ref.name for route in result.outcome.routes if alias_service.is_dedicated(route)
@@ -483,12 +483,13 @@ def _list_applies(
     for obj in result.changes.created:
         ref = ref_of(obj)
         if ref in desired:
-            yield Apply(ref, desired[ref], is_optional=ref.name in aliases)
+            yield Apply(ref, desired[ref], is_optional=ref.name in aliases, is_route=ref in routes)
     for obj in result.changes.changed:
         ref = ref_of(obj)
         if ref in desired:
-            version = version_of(obj) if ref in pinned else ""
-            yield Apply(ref, desired[ref], uid_of(obj), snapshot.get(ref), obj, version)
+            is_route, stored = ref in routes, snapshot.get(ref)
+            version = version_of(obj) if is_route and has_external_weights else ""
+            yield Apply(ref, desired[ref], uid_of(obj), stored, obj, version, is_route=is_route)
 
 
 def _order_stages(result: ReconcileResult, applies: Iterable[Apply]) -> Iterator[tuple[Apply, ...]]:

@@ -2,7 +2,8 @@
 
 The same body is never sent twice for one resource version. Fields left by other managers are
 removed once, and any remaining difference is reported and tolerated. If another field manager
-reverts an object three times in a minute, writes to it pause.
+reverts an object three times in a minute, writes to it pause. An edit of KServe's ConfigMap ends
+every pause, because that is where KServe is told to stop writing routes.
 """
 
 from collections.abc import Iterable, Mapping, Sequence
@@ -67,6 +68,14 @@ class ConflictTracker:
         self._last: dict[Ref, _LastWrite] = {}
         self._refs_by_owner: dict[Ref, set[Ref]] = {}
         """Used to drop an owner's entries when it is deleted."""
+        self._config_version = ""
+
+    def observe_config(self, version: str) -> None:
+        """End all pauses if KServe's ConfigMap has a new resource version."""
+        if version != self._config_version:
+            self._config_version = version
+            for last in self._last.values():
+                last.backoff_until, last.rewrites = 0.0, RewriteCounter()
 
     def decide(self, apply: Apply, owner: Ref, now: float) -> WriteAction:
         """Decide how to handle an object that differs from its desired state."""

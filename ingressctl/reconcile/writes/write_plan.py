@@ -33,6 +33,7 @@ class Apply(Value, frozen=True):
     """A server-side apply, a POST, or a merge patch from `stored` to `whole`."""
     is_optional: bool = False
     """Whether the other writes and the status proceed if this one is rejected."""
+    is_route: bool = False
 
     @property
     def changes_ports(self) -> bool:

@@ -44,6 +44,7 @@ _CHECKS = (
     configuration.check,
     installation.check,
     handover.check,
+    handover.check_reset_settings,
     names.check,
     visibility.check,
     canaries.check,

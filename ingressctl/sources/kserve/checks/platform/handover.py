@@ -7,12 +7,12 @@ from ingressctl.api.kserve.config import configmaps
 from ingressctl.api.kserve.config.configmaps import IngressConfig
 from ingressctl.api.refs import Raw, Ref, uid_of
 from ingressctl.core.results.outcome import Finding
-from ingressctl.core.snapshot import Reader
+from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.core.source.installation import InstalledController
 from ingressctl.core.source.permissions import ROUTES, WRITES
 from ingressctl.finding_codes import codes
 from ingressctl.sources.kserve.checks.context import KServeContext
-from ingressctl.sources.kserve.common import configuration
+from ingressctl.sources.kserve.common import configuration, deployment_modes
 
 _SETTINGS = {"Standard": "disableIngressCreation", "Knative": "disableIstioVirtualHost"}
 """For each deployment mode, the setting that stops KServe from writing routes."""
@@ -22,20 +22,32 @@ def check_route_writers(
     controller: InstalledController, context: KServeContext
 ) -> Iterator[Finding]:
     """Report each mode in which a running KServe writes the same routes as the controller."""
-    ingress = _load_as_kserve(context)
-    if ingress is None or not {ROUTES, WRITES} <= controller.features:
+    if {ROUTES, WRITES} <= controller.features:
+        for mode in sorted(_SETTINGS.keys() & set(map(context.get_mode, context.services))):
+            provider = _find_kserve_provider(mode, context)
+            if provider and (provider in controller.providers or not controller.providers):
+                refs = controller.ref, context.config_ref
+                yield Finding.of(
+                    codes.KSERVE_WRITES_ROUTES, *refs, mode=mode, setting=_SETTINGS[mode]
+                )
+
+
+def check_reset_settings(context: KServeContext) -> Iterator[Finding]:
+    """Report a change that turns KServe's routes back on, where no controller can be read.
+
+    The services may be in another repository, so a mode needs none here.
+    """
+    previous, installation = context.base.previous, context.installation
+    if previous is None or not context.settings.controller.overrides_disabled_routing:
         return
-    standard = "gateway_api" if ingress.enableGatewayApi else "ingress"
-    for mode in sorted(_SETTINGS.keys() & set(map(context.get_mode, context.services))):
-        provider = standard if mode == "Standard" else "istio"
-        is_shared = provider in controller.providers or not controller.providers
-        if is_shared and not getattr(ingress, _SETTINGS[mode]):
+    if (installation and installation.controllers) or not context.base.get(context.config_ref):
+        return
+    before = _load_as_kserve(previous, context)
+    for mode, setting in _SETTINGS.items():
+        provider = deployment_modes.select_provider(mode, context.ingress, context.reader)
+        if before and getattr(before, setting) and provider == _find_kserve_provider(mode, context):
             yield Finding.of(
-                codes.KSERVE_WRITES_ROUTES,
-                controller.ref,
-                context.config_ref,
-                mode=mode,
-                setting=_SETTINGS[mode],
+                codes.KSERVE_WRITES_ROUTES, context.config_ref, mode=mode, setting=setting
             )
 
 
@@ -71,12 +83,20 @@ def _list_called_services(ref: Ref, graph: Raw) -> Iterator[Ref]:
             yield Ref(*inferenceservices.KIND, ref.namespace, target.serviceName)
 
 
-def _load_as_kserve(context: KServeContext) -> IngressConfig | None:
+def _find_kserve_provider(mode: str, context: KServeContext) -> str:
+    """Return the provider in whose format KServe writes a mode's routes, or "" if it does not."""
+    ingress = _load_as_kserve(context.snapshot, context)
+    if ingress is None or getattr(ingress, _SETTINGS[mode]):
+        return ""
+    if mode != "Standard":
+        return "istio"
+    return "gateway_api" if ingress.enableGatewayApi else "ingress"
+
+
+def _load_as_kserve(snapshot: Snapshot, context: KServeContext) -> IngressConfig | None:
     """Return the `ingress` key with the settings that ingressctl ignores beside KServe."""
-    settings = context.settings.with_setup("kserve")
+    reader = Reader(snapshot, context.settings.with_setup("kserve"), providers={})
     try:
-        return configuration.load_ingress(
-            Reader(context.snapshot, settings, providers=context.reader.providers)
-        )
+        return configuration.load_ingress(reader)
     except configmaps.ConfigError:
         return None

@@ -13,7 +13,7 @@ from ingressctl.cli.inputs.command_context import CommandContext
 from ingressctl.cli.output.console import Printer
 from ingressctl.core.kinds import CONFIG_MAP
 from ingressctl.core.results.outcome import Finding, Origin, ReconcileFailure
-from ingressctl.plan.checks import finding_report, ignored_settings, inputs
+from ingressctl.plan.checks import finding_report, ignored_settings, inputs, installed_crds
 from ingressctl.plan.manifests import loader
 from ingressctl.plan.routing import predicted_routes
 from ingressctl.plan.routing.effective_state import EffectiveState
@@ -62,13 +62,14 @@ def drop_ignored(
     *,
     report_unused: bool = False,
 ) -> tuple[Finding, ...]:
-    """Drop duplicates and findings suppressed by --ignore or an annotation."""
+    """Drop duplicates, what a CRD refutes, and what --ignore or an annotation suppresses."""
     ignores = [
         *parse_ignores(exit_flags),
         *finding_report.read_suppressions(context.overlay.snapshot),
     ]
+    corrected = installed_crds.correct(findings, context.overlay.snapshot, context.read_crd)
     return finding_report.apply_suppressions(
-        dict.fromkeys(findings), ignores, report_unused=report_unused
+        dict.fromkeys(corrected), ignores, report_unused=report_unused
     )
 
 

@@ -167,12 +167,13 @@ POLICY_DENIES_REQUEST = define(
     "IC3309",
     "warning",
     "policy denies the request",
-    "{policy} {why}; {request} fails with 403 (RBAC: access denied)",
+    "{policy} {why}; {request} fails with {response}",
     "{remedy}",
 )
 """Cause: An Istio AuthorizationPolicy denies the request: a DENY rule matches it, or ALLOW policies
-select the pods and none matches. The client gets 403 with `RBAC: access denied`. In `check`, this
-is only an `info` if a client with credentials may pass.
+select the pods and none matches. The client gets 403 with `RBAC: access denied`. It gets 401 if it
+lacks a token that a RequestAuthentication has as `REQUIRED`. In `check`, this is only an `info` if
+a client with credentials may pass.
 
 Example: The model's policy allows only the path `/v1/models/iris:predict`, and the client calls
 `/v2/models/iris/infer`.
@@ -211,10 +212,11 @@ requests, so an expensive or stateful inference may run more than once.
 
 Example: A VirtualService rule in front of a model has no `retries` field.
 
-Fix: In your own VirtualService, set `retries: {attempts: 0}`. An HTTPRoute cannot turn retries off,
-and KServe would undo an edit of its route, so for those set `defaultHttpRetryPolicy.attempts` to 0
-in Istio's `meshConfig`. Commands read that from the ConfigMap `istio-system/istio`, so add it to
-your files, or get permission to list ConfigMaps there.
+Fix: In your own VirtualService, set `retries: {attempts: 0}`, and in your own HTTPRoute,
+`retry: {attempts: 0}`. The latter needs Gateway API 1.7, and KServe would undo an edit of its
+route, so otherwise set `defaultHttpRetryPolicy.attempts` to 0 in Istio's `meshConfig`. Commands
+read that from the ConfigMap `istio-system/istio`, so add it to your files, or get permission to
+list ConfigMaps there.
 """
 
 SUBSET_NOT_DEFINED = define(

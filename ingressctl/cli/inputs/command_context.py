@@ -9,7 +9,7 @@ from collections.abc import Callable, Generator, Iterable, Mapping
 from contextlib import closing
 from dataclasses import dataclass, field
 from datetime import UTC, datetime
-from functools import partial
+from functools import cache, partial
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
@@ -110,6 +110,8 @@ class CommandContext(Record):
     changed_files: ChangedFiles = msgspec.field(default_factory=lambda: ChangedFiles((), ()))
     other_setups: Mapping[str, Callable[[], CommandContext]] = msgspec.field(default_factory=dict)
     """If the set-up is a guess, a function for each possible one that builds its context."""
+    read_crd: Callable[[Kind], Raw | None] = lambda _: None
+    """Returns the CRD of a kind from the files or the cluster, if it can be read."""
 
     def read(self, snapshot: Snapshot) -> Reader:
         """Return a reader of a snapshot, with the command's settings and providers."""
@@ -509,6 +511,7 @@ class _Loader:
         has_no_config = self.baseline.is_empty and not self.reconcile_flags.config_namespace
         base_documents = overlay.default_namespaces(base.documents, namespace=self.namespace)
         old_duplicates = overlay.find_old_duplicates(overlaid, base_documents)
+        cluster = self.base if self.on_cluster else None
         return CommandContext(
             overlaid,
             replace(settings, fresh=overlaid.fresh) if is_assumed else settings,
@@ -522,6 +525,7 @@ class _Loader:
             base_findings=(*base.findings, *old_duplicates),
             has_broken_base=bool(base.units.broken),
             files=self.sources,
+            read_crd=cache(partial(installation_reader.read_crd, overlaid.snapshot, cluster)),
             base_files=self.base_sources,
             changed_files=changed_files,
             base_origins={ref_of(item.obj): item.origin for item in base_documents},

@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
+from contextlib import suppress
 from typing import TYPE_CHECKING
 
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.cli import options
+from ingressctl.cli.exit_status import CommandError
 from ingressctl.cli.inputs import cluster_reader, config_location, denials
 from ingressctl.cli.inputs.cluster_reader import BaseSnapshot
 from ingressctl.cli.output.console import Printer
@@ -159,3 +161,19 @@ def _list(
     from ingressctl.cluster.client.lister import ListRequest
 
     return cluster_reader.list_objects((ListRequest(item, namespaces) for item in resources), base)
+
+
+def read_crd(snapshot: Snapshot, cluster: options.BaselineFlags | None, kind: Kind) -> Raw | None:
+    """Return the CRD of a kind from the files, or else from the cluster if it can be read there."""
+    resource = kinds.BY_IDENTITY.get(kind)
+    if resource is None or "." not in resource.group:
+        return None
+    name = f"{resource.plural}.{resource.group}"
+    supplied = snapshot.get(Ref(*CRD, "", name))
+    if supplied is None and cluster is not None:
+        from ingressctl.cluster.client.lister import ListRequest
+
+        request = ListRequest(CRDS, field_selector=f"metadata.name={name}")
+        with suppress(CommandError):
+            return next(iter(cluster_reader.list_objects((request,), cluster).objects), None)
+    return supplied

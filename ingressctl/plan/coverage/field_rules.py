@@ -81,6 +81,7 @@ _LISTENERS = (
 )
 _GATEWAY_ROUTE = FieldRules(
     evaluated="spec.{parentRefs,hostnames} spec.rules.{name,matches,timeouts.request} "
+    "spec.rules.retry.attempts=0 "
     "spec.rules.backendRefs.{group,kind,name,namespace,port,weight} "
     "spec.rules.filters.requestMirror "
     "spec.{rules,rules.backendRefs}.filters.{urlRewrite,requestRedirect} "

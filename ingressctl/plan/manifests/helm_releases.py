@@ -65,15 +65,20 @@ def _read_flux_release(obj: Raw, namespace: str, neighbors: Sequence[Raw]) -> Re
     chart = get_text(spec, "chart", "spec", "chart") or get_text(spec, "chartRef", "name")
     template = get_mapping(spec, "chart", "spec")
     repository = get_mapping(template, "sourceRef")
-    artifact = _find_oci_repository(spec, neighbors)
+    is_inline = get_text(spec, "chart", "kind") == "OCIRepository"
+    artifact = template if is_inline else _find_oci_repository(spec, neighbors)
     version = get_text(artifact, "ref", "semver") or get_text(artifact, "ref", "tag")
     release = Release(
         get_text(artifact, "url") or chart,
         namespace,
-        version=get_text(template, "version") or version,
+        version=version or get_text(template, "version"),
     )
     names = (get_text(repository, "name"), chart, get_text(template, "version"))
     release.source = " ".join((*names, *map(str, get_list(template, "valuesFiles"))))
+    if is_inline:  # an OCIRepository of its own is compared as an object
+        revision = _describe_source(get_mapping(artifact, "ref"), "semver", "tag", "digest")
+        release.source = f"{release.chart} {revision}"
+        release.settings["semverFilter"] = get_text(artifact, "ref", "semverFilter")
     references = flux_values.read_references(obj, neighbors)
     release.unknown += (item.holder for item in references if item.text is None)
     release.add(*helm_values.iter_flux_layers(references, get_mapping(spec, "values")))
@@ -107,7 +112,9 @@ def read_source(source: Raw, namespace: str, read: PatternReader) -> Release | N
 
     chart = get_text(source, "chart") or (get_text(source, "repoURL") if is_registry else path)
     release = Release("" if is_local else chart, namespace, is_local=is_local)
-    release.source = _describe_source(source, "repoURL", "chart", "path", "targetRevision")
+    release.source = _describe_source(
+        source, "repoURL", "chart", "path", "targetRevision", "tagPrefix"
+    )
     release.source += f" {get_text(helm, 'releaseName')}"
     release.version = get_text(source, "targetRevision")
     _add_helm_settings(release, helm, read_named)

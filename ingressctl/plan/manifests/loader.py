@@ -42,6 +42,8 @@ class Document(Record):
     """The fields with a variable for which Flux has no value, each with that variable."""
     is_in_repository: bool = False
     """Whether it was read with -R, which follows it if it is a deployer."""
+    ignore_rules: tuple[Raw, ...] = ()
+    """The rules by which its deployer leaves fields as they are stored."""
 
 
 class Diagnostic(Record):

@@ -33,7 +33,7 @@ from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Snapshot
 from ingressctl.core.status.route_status import is_kserve_kind
 from ingressctl.finding_codes import codes
-from ingressctl.plan.manifests import apply_notices, ownership, three_way_merge
+from ingressctl.plan.manifests import apply_notices, ignored_fields, ownership, three_way_merge
 from ingressctl.plan.manifests.loader import Diagnostic, Document
 from ingressctl.reconcile.admission.admission_review import ReviewResult
 from ingressctl.reconcile.pipeline import ReconcileResult
@@ -224,13 +224,31 @@ def merge(base: Snapshot, namespaced: tuple[Document, ...]) -> Overlay:
         if ref in inputs and document.origin != SET_FLAG_ORIGIN and _affects_routing(document.obj):
             duplicates.append(_report_duplicate(ref, document.origin, inputs[ref].origin))
         before = base.get(ref)
-        item = InputObject(ref, merge_object(before, document.obj), document.origin, before)
-        if before and three_way_merge.is_needed(before, document.obj):
-            item = replace(item, manifest=document.obj)
-            notices += tuple(apply_notices.report(before, document, item.obj))
+        applied, ignored = _keep_ignored_fields(document, before)
+        notices += ignored
+        item = InputObject(ref, merge_object(before, applied.obj), document.origin, before)
+        if before and three_way_merge.is_needed(before, applied.obj):
+            item = replace(item, manifest=applied.obj)
+            notices += tuple(apply_notices.report(before, applied, item.obj))
         inputs[ref] = item
     snapshot = base.apply_change(item.obj for item in inputs.values()) if inputs else base
     return Overlay(base, snapshot, tuple(inputs.values()), notices, tuple(duplicates))
+
+
+def _keep_ignored_fields(
+    document: Document, before: Raw | None
+) -> tuple[Document, tuple[Diagnostic, ...]]:
+    """Return a document as its deployer applies it, and a notice for each edit that is ignored."""
+    if before is None or not document.ignore_rules:
+        return document, ()
+    obj, notices = document.obj, []
+    for pointer in ignored_fields.list_pointers(document.ignore_rules, obj):
+        written, obj = obj, ignored_fields.restore(obj, before, pointer)
+        if obj != written:
+            text = f"{ref_of(before)}: its deployer ignores {pointer}, which keeps its stored value"
+            remedy = "remove that path from spec.ignore or ignoreDifferences to apply it"
+            notices.append(Diagnostic(text, remedy, document.origin))
+    return replace(document, obj=obj), tuple(notices)
 
 
 def find_old_duplicates(overlaid: Overlay, before: Sequence[Document]) -> Iterator[Finding]:

@@ -13,9 +13,9 @@ _OVERLAY = "components ignoreMissingComponents images namePrefix nameSuffix patc
 _FLUX_SCHEDULING = "dependsOn healthCheckExprs interval serviceAccountName suspend timeout"
 
 FLUX_KUSTOMIZATION: KnownFields = {
-    "": f"{_OVERLAY} commonMetadata kubeConfig path postBuild sourceRef targetNamespace "
+    "": f"{_OVERLAY} commonMetadata ignore kubeConfig path postBuild sourceRef targetNamespace "
     # These decide only when and how the objects are applied.
-    f"{_FLUX_SCHEDULING} buildMetadata decryption deletionPolicy force healthChecks ignore prune "
+    f"{_FLUX_SCHEDULING} buildMetadata decryption deletionPolicy force healthChecks prune "
     "retryInterval validation wait",
     "commonMetadata": "annotations labels",
     "postBuild": "substitute substituteFrom substituteStrategy",
@@ -25,11 +25,13 @@ HELM_RELEASE: KnownFields = {
     "": "chart chartRef commonMetadata kubeConfig postRenderers releaseName storageNamespace "
     "targetNamespace values valuesFrom "
     # These decide only when and how the objects are applied.
-    f"{_FLUX_SCHEDULING} driftDetection install maxHistory persistentClient rollback test "
-    "uninstall upgrade waitStrategy",
-    "chart": "metadata spec",
-    "chart.spec": "chart ignoreMissingValuesFiles interval reconcileStrategy sourceRef "
-    "valuesFiles verify version",
+    f"{_FLUX_SCHEDULING} driftDetection install maxHistory persistentClient postRenderStrategy "
+    "rollback test uninstall upgrade waitStrategy",
+    "chart": "kind metadata spec",
+    "chart.spec": "chart ignoreMissingValuesFiles interval reconcileStrategy ref sourceRef url "
+    "valuesFiles verify version "
+    # These decide only when and how the chart is downloaded.
+    "certSecretRef insecure provider proxySecretRef secretRef serviceAccountName suspend timeout",
     "commonMetadata": "annotations labels",
     "postRenderers": "kustomize",
     "postRenderers.kustomize": "images patches",
@@ -37,7 +39,7 @@ HELM_RELEASE: KnownFields = {
     "valuesFrom": "kind literal name optional targetPath valuesKey",
 }
 ARGO_SOURCE: KnownFields = {
-    "": "chart directory helm kustomize name path ref repoURL targetRevision",
+    "": "chart directory helm kustomize name path ref repoURL tagPrefix targetRevision",
     "directory": "exclude include jsonnet recurse",
     "helm": "apiVersions fileParameters ignoreMissingValueFiles kubeVersion namespace parameters "
     "releaseName valueFiles values valuesObject "
@@ -50,9 +52,9 @@ ARGO_SOURCE: KnownFields = {
     "version",
 }
 APPLICATION: KnownFields = {
-    "": "destination source sourceHydrator sources "
+    "": "destination ignoreDifferences source sourceHydrator sources syncPolicy "
     # These decide only when and how the objects are applied.
-    "ignoreDifferences info project revisionHistoryLimit syncPolicy",
+    "info project revisionHistoryLimit",
     "destination": "name namespace server",
 }
 APPLICATION_SET: KnownFields = {

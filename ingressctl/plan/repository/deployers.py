@@ -10,12 +10,12 @@ from typing import TYPE_CHECKING, Any
 
 import msgspec
 
-from ingressctl.api.formats.mappings import get_list, get_mapping, get_text
+from ingressctl.api.formats.mappings import get_list, get_mapping, get_text, list_items
 from ingressctl.api.records import Record, replace
 from ingressctl.api.refs import Raw, ref_of
 from ingressctl.core.deferred import DeferredModule
 from ingressctl.core.kinds import ARGO_APPLICATION, FLUX_HELM_RELEASE, FLUX_KUSTOMIZATION
-from ingressctl.plan.manifests import helm_releases, values
+from ingressctl.plan.manifests import helm_releases, ignored_fields, values
 from ingressctl.plan.repository import deployer_fields
 
 if TYPE_CHECKING:
@@ -59,6 +59,8 @@ class Deployer(Record):
     """The destination, or "" for the cluster that has the deployer."""
     metadata: Raw = msgspec.field(default_factory=dict)
     """The labels and annotations that Flux adds to every object."""
+    ignore_rules: tuple[Raw, ...] = ()
+    """The fields that it does not update, in the form of Flux's `spec.ignore`."""
     variables: Variables | None = None
     argo_source: Raw | None = None
     argo_environment: Mapping[str, str] = msgspec.field(default_factory=dict)
@@ -117,6 +119,11 @@ def list_releases(
             release.settings |= deployer_fields.find_unknown(source, deployer_fields.ARGO_SOURCE)
             release.settings |= _describe_value_sources(application)
             yield release
+
+
+def get_revision(source: Raw | None) -> str:
+    """Return the Git revision that a source of an Application selects."""
+    return get_text(source, "tagPrefix") + get_text(source, "targetRevision")
 
 
 def get_cluster(application: Raw) -> str:
@@ -190,6 +197,7 @@ def _read_flux(name: str, spec: Raw) -> Deployer:
         spec.get("ignoreMissingComponents") is True,
         cluster=_get_flux_cluster(spec),
         metadata=get_mapping(spec, "commonMetadata"),
+        ignore_rules=tuple(list_items(spec, "ignore")),
         variables=variables if post_build else None,
         unsupported=deployer_fields.find_unknown(spec, deployer_fields.FLUX_KUSTOMIZATION),
     )
@@ -226,6 +234,7 @@ def _read_application(application: Raw, written: Raw) -> Deployer:
         default_namespace=get_text(spec, "destination", "namespace"),
         cluster=get_cluster(application),
         argo_environment=environment,
+        ignore_rules=tuple(ignored_fields.read_argo_rules(spec)),
         unsupported=deployer_fields.find_unknown(spec, deployer_fields.APPLICATION),
         unresolved=(*unknown, *argo_sources.iter_foreign_files(source, list_sources(application))),
         unread={
@@ -240,7 +249,7 @@ def _read_application(application: Raw, written: Raw) -> Deployer:
 def _describe_value_sources(application: Raw) -> dict[str, Any]:
     """Return the repository and the revision of each source that supplies values files."""
     return {
-        f"the source ${source['ref']}": [source.get("repoURL"), source.get("targetRevision")]
+        f"the source ${source['ref']}": [source.get("repoURL"), get_revision(source)]
         for source in list_sources(application)
         if source.get("ref")
     }

@@ -20,7 +20,7 @@ from ingressctl.plan.manifests import (
 from ingressctl.plan.manifests.loader import Document
 from ingressctl.plan.repository import capabilities, charts, deployer_fields, patches, relevance
 from ingressctl.plan.repository.charts import Chart, RemoteDependency
-from ingressctl.plan.repository.deployers import Deployer
+from ingressctl.plan.repository.deployers import Deployer, get_revision
 from ingressctl.plan.repository.kustomization import Build
 from ingressctl.plan.repository.layout import Unit
 
@@ -286,7 +286,7 @@ def from_patches(unit: Unit, origin: Origin) -> Unrendered:
 
 def from_revision(deployer: Deployer, origin: Origin) -> Unrendered:
     """Describe the Git revision of a path with models, which is read as it is in the input."""
-    parts = {"revision": _to_part(get_text(deployer.argo_source, "targetRevision"), origin)}
+    parts = {"revision": _to_part(get_revision(deployer.argo_source), origin)}
     return Unrendered("Revision", deployer.name, parts, has_models=True, is_edit_only=True)
 
 
@@ -325,7 +325,7 @@ def from_deployer(deployer: Deployer, origin: Origin) -> Unrendered:
         key: [item for item in value if not _is_config_patch(item)] if key == "patches" else value
         for key, value in deployer.overlay.items()
     }
-    revision = get_text(deployer.argo_source, "targetRevision")
+    revision = get_revision(deployer.argo_source)
     variables = deployer.variables and deployer.variables.inline
     settings = [source, revision, overlay, deployer.default_namespace, variables]
     directory = get_mapping(deployer.argo_source, "directory")

@@ -79,7 +79,7 @@ class RoutingState:
         self._owners: dict[Ref, Ref] = {}
         self._walker = Walker(self.topology, lambda _: self._active, evaluate=self._evaluate)
         self._outages = Outages(self.topology)
-        self._has_guards = reader.has_any(policies.SECURITY) or reader.has_any(AUTHORIZATION_POLICY)
+        self._has_guards = reader.has_any(policies.SECURITY) or authorization.has_policies(reader)
         self._gateway_pods = cache(partial(authorization.find_gateway_pods, reader=reader))
         self._judge = cache(partial(mistaken_backends.judge, reader=reader))
         self.backend_changes: BackendChanges | None = None
@@ -222,8 +222,8 @@ class RoutingState:
             found = security_policies.find(route, rule.name, gateway, ports, reader)
             if found:
                 return found
-        # Istio applies an AuthorizationPolicy to the gateway's pods.
-        if not (gateway and self.is_public(gateway) and reader.has_any(AUTHORIZATION_POLICY)):
+        # Istio applies its policies to the gateway's pods.
+        if not (gateway and self.is_public(gateway) and authorization.has_policies(reader)):
             return None
         is_ingress = rule.source.group_kind == INGRESS
         if route and is_ingress and "istio" not in ingresses.find_controller(route, reader):

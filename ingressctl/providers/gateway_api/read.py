@@ -158,7 +158,10 @@ def _read_rules(
         alias_refuser=implementations.find_external_name_refuser(entry, reader),
     )
     retries = mesh_config.read_retries(reader) if profile is ISTIO else 0
-    return tuple(replace(rule, retries=retries) if retries else rule for rule in rules)
+    return tuple(
+        replace(rule, retries=retries) if retries and rule.retries is None else rule
+        for rule in rules
+    )
 
 
 def _add_attachment(

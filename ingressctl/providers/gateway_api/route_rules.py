@@ -31,6 +31,10 @@ def list_specs(route: Raw) -> list[Raw]:
     return [{}] if rules is None and route.get("kind") == "HTTPRoute" else rules or []
 
 
+_ISTIO_ATTEMPTS = 2
+"""The retries that Istio allows if `retry` has no `attempts`."""
+
+
 def read(
     route: Raw, reader: Reader, *, is_mesh: bool, is_istio: bool, alias_refuser: str = ""
 ) -> Iterator[TableRule]:
@@ -62,6 +66,7 @@ def read(
         name = str(rule.get("name") or f"rules[{index}]")
         matches = rule.get("matches") or [{}]
         timeouts = rule.get("timeouts") or {}
+        retry = rule.get("retry") if is_istio else None
         for position, match in enumerate(map(read_match, matches)):
             yield TableRule(
                 source=ref,
@@ -76,6 +81,7 @@ def read(
                 note=", ".join(_iter_unevaluated_features(rule, splits, reader)),
                 mirrors=tuple(backends.read_mirrors(rule, ref, reader=reader)),
                 backend_filters=backend_filters if any(backend_filters) else (),
+                retries=None if retry is None else retry.get("attempts", _ISTIO_ATTEMPTS),
                 derives_port=True,
                 cors_origins=cors.read_origins(rule),
             )

@@ -121,3 +121,54 @@ def test_an_invalid_object_does_not_stop_the_trace_of_another():
     done = run("explain", "http://oak.lab.example.com/", *ALL)
     assert (done.code, "lab/elm" in done.err) == (0, True)
     assert run("explain", "http://elm.lab.example.com/", *ALL).code == 2
+
+
+LOCAL_LABEL = "networking.knative.dev/visibility"
+POINTER = "/metadata/labels/networking.knative.dev~1visibility"
+RESPECT = {"syncOptions": ["RespectIgnoreDifferences=true"]}
+
+
+def argo_ignoring(sync_policy, **rule):
+    application = argo("apps")
+    rules = [{"group": "serving.knative.dev", "kind": "Service", **rule}]
+    application["spec"] |= {"ignoreDifferences": rules, "syncPolicy": sync_policy}
+    return application
+
+
+def flux_ignoring(**target):
+    return flux(
+        "all", "apps", targetNamespace="lab", ignore=[{"paths": [POINTER], "target": target}]
+    )
+
+
+@pytest.mark.parametrize(
+    ("deployer", "is_ignored"),
+    [
+        (flux_ignoring(), True),
+        (flux_ignoring(kind="Serv.*", name="oak", namespace="lab"), True),
+        (flux_ignoring(name="oa"), False),
+        (flux_ignoring(labelSelector="team=a"), False),
+        (flux_ignoring(name="("), False),
+        (argo_ignoring(RESPECT, jsonPointers=[POINTER]), True),
+        (argo_ignoring(RESPECT, jqPathExpressions=[f'.metadata.labels["{LOCAL_LABEL}"]']), True),
+        (argo_ignoring(RESPECT, jsonPointers=[POINTER], name="elm"), False),
+        (argo_ignoring({}, jsonPointers=[POINTER]), False),
+    ],
+)
+def test_an_edit_of_an_ignored_field_changes_no_route(deployer, is_ignored):
+    write({"deployer.yaml": deployer, "apps/oak.yaml": ksvc()})
+    commit()
+    private = ksvc()
+    private["metadata"]["labels"] = {LOCAL_LABEL: "cluster-local"}
+    write({"apps/oak.yaml": private})
+    result = run(*GATE)
+    output = result.out + result.err
+    assert (f"ignores {POINTER}" in output) == is_ignored
+    assert ("oak.lab.example.com" in output) != is_ignored
+
+
+def test_another_tag_prefix_is_not_checked():
+    write({"app.yaml": argo("apps", tagPrefix="a/"), "apps/oak.yaml": ksvc()})
+    commit()
+    write({"app.yaml": argo("apps", tagPrefix="b/")})
+    assert "IC1701" in run(*GATE).out

@@ -13,7 +13,7 @@ _STEP = re.compile(r'\["?([^\]"]*)"?\]|([^.\[]+)')
 def get_value(obj: Mapping[str, Any], path: str) -> Any:
     """Return the value at a path, or None."""
     value: Any = obj
-    for subscript, name in _split(path):
+    for subscript, name in split(path):
         if isinstance(value, MAPPINGS):
             value = value.get(subscript or name)
         elif isinstance(value, list) and subscript.isdecimal() and int(subscript) < len(value):
@@ -24,7 +24,8 @@ def get_value(obj: Mapping[str, Any], path: str) -> Any:
 
 
 @lru_cache(maxsize=256)
-def _split(path: str) -> tuple[tuple[str, str], ...]:
+def split(path: str) -> tuple[tuple[str, str], ...]:
+    """Return the steps of a path. Each is a subscript and a name, of which one is empty."""
     return tuple(_STEP.findall(path))
 
 

@@ -94,7 +94,11 @@ _ADDRESS_TYPE = matching(
     "use IPAddress, Hostname or NamedAddress",
     253,
 )
-_ADDRESS = struct(type=_ADDRESS_TYPE.defaulting_to("IPAddress"), value=text(253, least=0))
+_ADDRESS = struct(
+    routability=text(253, least=0),
+    type=_ADDRESS_TYPE.defaulting_to("IPAddress"),
+    value=text(253, least=0),
+)
 _CLIENT_VALIDATION = struct(
     validation=struct(
         "caCertificateRefs",

@@ -79,6 +79,8 @@ def _check_service_port(backend: Raw) -> Iterator[Problem]:
     is_service = not backend.get("group") and backend.get("kind", "Service") == "Service"
     if is_service and "port" not in backend:
         yield Problem(f"refers to Service {backend['name']} without a port", "set port")
+    if backend.get("kind") == "XBackend" and "port" in backend:
+        yield Problem(f"refers to XBackend {backend['name']} with a port", "remove port")
 
 
 def _check_parents(parents: list[Raw]) -> Iterator[Problem]:
@@ -206,6 +208,14 @@ def _build_rule(filters: Schema, **fields: Schema) -> Schema:
     )
 
 
+def _check_rule_names(rules: list[Raw]) -> Iterator[Problem]:
+    names = [rule.get("name") for rule in rules]
+    for index, name in enumerate(names):
+        if name and name in names[:index]:
+            remedy = "give each rule its own name, as Gateway API 1.7 requires"
+            yield Problem(f"repeats the name {name!r}", remedy, f"[{index}].name")
+
+
 def _build_route(rules: Schema) -> Schema:
     has_too_many_matches = reject_if(
         lambda items: sum(len(rule.get("matches", ())) for rule in items) > _MAX_MATCHES,
@@ -216,7 +226,7 @@ def _build_route(rules: Schema) -> Schema:
         struct(
             hostnames=list_of(HOSTNAME, 16),
             parentRefs=list_of(_PARENT, 32).where(_check_parents),
-            rules=rules.where(has_too_many_matches),
+            rules=rules.where(has_too_many_matches, _check_rule_names),
             useDefaultGateways=choice("All None"),
         )
     )
@@ -356,7 +366,7 @@ _HTTP_RULE = _build_rule(
     ),
     matches=list_of(_HTTP_MATCH, 64).defaulting_to([{}]),
     retry=struct(
-        attempts=integer(1, 2**63 - 1),
+        attempts=integer(0, 2**63 - 1),
         backoff=_DURATION,
         codes=list_of(integer(400, 599)).where(unique("code")),
     ),

@@ -128,6 +128,7 @@ _CONSISTENT_HASH = struct(
     at_most_one("maglev ringHash minimumRingSize"),
 )
 _LOAD_BALANCER = struct(
+    backendUtilization=map_of(ANY),
     consistentHash=_CONSISTENT_HASH,
     localityLbSetting=map_of(ANY),
     simple=choice("UNSPECIFIED LEAST_CONN RANDOM PASSTHROUGH ROUND_ROBIN LEAST_REQUEST"),
@@ -148,6 +149,7 @@ _OUTLIER_DETECTION = struct(
     consecutiveErrors=integer(),
     consecutiveGatewayErrors=UINT32,
     consecutiveLocalOriginFailures=UINT32,
+    failurePercentageThreshold=_PERCENT,
     interval=DURATION,
     maxEjectionPercent=_PERCENT,
     minHealthPercent=_PERCENT,
@@ -165,7 +167,7 @@ _SETTINGS = {
     "loadBalancer": _LOAD_BALANCER,
     "outlierDetection": _OUTLIER_DETECTION,
     "tls": struct(
-        **dict.fromkeys((*_FILES, "credentialName", "sni"), TEXT),
+        **dict.fromkeys((*_FILES, "caCertCredentialName", "credentialName", "sni"), TEXT),
         insecureSkipVerify=BOOLEAN,
         mode=choice("DISABLE SIMPLE MUTUAL ISTIO_MUTUAL"),
         subjectAltNames=STRINGS,

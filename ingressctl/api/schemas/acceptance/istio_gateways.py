@@ -97,7 +97,7 @@ _TLS_VERSION = choice("TLS_AUTO TLSV1_0 TLSV1_1 TLSV1_2 TLSV1_3")
 _TLS_MODE = choice("PASSTHROUGH SIMPLE MUTUAL AUTO_PASSTHROUGH ISTIO_MUTUAL OPTIONAL_MUTUAL")
 _TLS = struct(
     **dict.fromkeys((*_FILES, "caCertCredentialName", "caCrl", "credentialName"), TEXT),
-    cipherSuites=STRINGS,
+    **dict.fromkeys(("alpnProtocols", "cipherSuites", "ecdhCurves"), STRINGS),
     credentialNames=list_of(TEXT, 2, least=1),
     httpsRedirect=BOOLEAN,
     insecureSkipVerify=BOOLEAN,

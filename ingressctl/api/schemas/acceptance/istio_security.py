@@ -27,6 +27,7 @@ from ingressctl.api.schemas.acceptance.schema import (
 _TARGETS = {
     "Gateway": ("gateway.networking.k8s.io",),
     "GatewayClass": ("gateway.networking.k8s.io",),
+    "HTTPRoute": ("gateway.networking.k8s.io",),
     "Service": ("", "core"),
     "ServiceEntry": ("networking.istio.io",),
 }
@@ -99,6 +100,19 @@ def _check_action(spec: Raw) -> Iterator[Problem]:
         for name in _list_identity_conditions(rule):
             remedy = "match the request's host, path or address instead"
             yield Problem(f"matches {name} with action CUSTOM", remedy, f"rules[{index}]")
+
+
+def _list_target_kinds(spec: Raw) -> set[str]:
+    targets = (spec.get("targetRef"), *spec.get("targetRefs", ()))
+    return {target["kind"] for target in targets if target}
+
+
+def _check_route_targets(spec: Raw) -> Iterator[Problem]:
+    kinds, action = _list_target_kinds(spec), spec.get("action", "ALLOW")
+    if "HTTPRoute" in kinds and len(kinds) > 1:
+        yield Problem("targets an HTTPRoute beside another kind", "split the policy")
+    if "HTTPRoute" in kinds and action not in ("ALLOW", "DENY"):
+        yield Problem(f"targets an HTTPRoute with action {action}", "target its Gateway instead")
 
 
 def _list_identity_conditions(rule: Raw) -> Iterator[str]:
@@ -198,6 +212,7 @@ _JWT_RULE = struct(
         )
     ),
     outputPayloadToHeader=TEXT,
+    presence=choice("OPTIONAL REQUIRED"),
     spaceDelimitedClaims=list_of(text(), 64),
     timeout=DURATION,
 ).where(
@@ -215,7 +230,7 @@ AUTHORIZATION_POLICY = kubernetes.build_object(
         action=choice("ALLOW DENY AUDIT CUSTOM"),
         provider=struct(name=TEXT),
         rules=list_of(_RULE, 512),
-    ).where(_ONE_ATTACHMENT, _check_action)
+    ).where(_ONE_ATTACHMENT, _check_action, _check_route_targets)
 )
 PEER_AUTHENTICATION = kubernetes.build_object(
     struct(
@@ -237,5 +252,12 @@ PEER_AUTHENTICATION = kubernetes.build_object(
     )
 )
 REQUEST_AUTHENTICATION = kubernetes.build_object(
-    struct(**_ATTACHMENT, jwtRules=list_of(_JWT_RULE, 4096)).where(_ONE_ATTACHMENT)
+    struct(**_ATTACHMENT, jwtRules=list_of(_JWT_RULE, 4096)).where(
+        _ONE_ATTACHMENT,
+        reject_if(
+            lambda spec: "HTTPRoute" in _list_target_kinds(spec),
+            "targets an HTTPRoute",
+            "target its Gateway instead",
+        ),
+    )
 )

@@ -285,5 +285,5 @@ def _normalize_json(encoded: bytes, schema: Schema) -> bytes | None:
 
 
 def _to_error(path: str, problem: Problem) -> FieldError:
-    path = f"{path}.{problem.field}".strip(".")
+    path = f"{path}.{problem.field}".replace(".[", "[").strip(".")
     return FieldError(f"{path or 'the object'}, which {problem.text}", path, problem.remedy)

@@ -113,12 +113,17 @@ class GRPCMatch(Shape):
     headers: list[NameValue] | None = None
 
 
+class Retry(Shape):
+    attempts: Number = None
+
+
 class GRPCRule(Shape):
     name: Text = None
     matches: list[GRPCMatch] | None = None
     filters: list[RouteFilter] | None = None
     backendRefs: list[BackendRef] | None = None
     timeouts: Timeouts | None = None
+    retry: Retry | None = None
 
 
 class GRPCRouteSpec(Shape):
@@ -138,6 +143,7 @@ class RouteRule(Shape):
     filters: list[RouteFilter] | None = None
     backendRefs: list[BackendRef] | None = None
     timeouts: Timeouts | None = None
+    retry: Retry | None = None
 
 
 class ParentRef(Peer):

@@ -266,7 +266,9 @@ class DestinationRule(ObjectShape):
 
 
 class JwtRule(Shape):
+    fromCookies: list[str] | None = None
     fromHeaders: list[JsonObject] | None = None
+    fromParams: list[str] | None = None
 
 
 class ConfigPatch(Shape):

@@ -359,6 +359,7 @@ def _annotate(documents: list[Document], unit: Unit) -> Iterator[Document]:
             cluster=unit.cluster,
             undefined=tuple(found),
             is_in_repository=True,
+            ignore_rules=unit.deployer.ignore_rules if unit.deployer else (),
         )
 
 

@@ -1,4 +1,4 @@
-"""Evaluate the Istio AuthorizationPolicies on a request's path.
+"""Evaluate the Istio AuthorizationPolicies and the required tokens on a request's path.
 
 A login at the gateway or a namespace policy can look like a routing failure to the client.
 A request passes if no DENY policy matches and any ALLOW policy of the workload does. A denial is
@@ -12,7 +12,7 @@ from typing import Any
 from ingressctl.api.formats.mappings import get_list, list_items
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, annotations_of, labels_of, ref_of
-from ingressctl.core.kinds import AUTHORIZATION_POLICY, GATEWAY
+from ingressctl.core.kinds import AUTHORIZATION_POLICY, GATEWAY, HTTP_ROUTE, REQUEST_AUTHENTICATION
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.routing.network_policies import match_all, match_any
 from ingressctl.core.snapshot import Reader
@@ -39,14 +39,25 @@ Attached = list[tuple[Raw, bool | None]]
 """Policies, each with True if it applies to a workload, or None if it may."""
 
 
+def has_policies(reader: Reader) -> bool:
+    """Return whether any object exists that could make Istio refuse a request."""
+    return reader.has_any(AUTHORIZATION_POLICY) or reader.has_any(REQUEST_AUTHENTICATION)
+
+
 def check_gateway(
-    gateway_name: str, request: Request, *, reader: Reader, forwarded: bool = False
+    gateway_name: str,
+    request: Request,
+    *,
+    reader: Reader,
+    forwarded: bool = False,
+    route: Ref | None = None,
 ) -> Iterator[Finding]:
     """Report the policies on a gateway's pods that intercept or deny the request.
 
-    `forwarded` means that the request comes from inside the cluster.
+    `forwarded` means that the request comes from inside the cluster. `route` has matched it.
     """
-    policies = _list_policies(find_gateway_pods(gateway_name, reader), reader, gateway_name)
+    pods = find_gateway_pods(gateway_name, reader)
+    policies = _list_policies(pods, reader, gateway_name, route)
     call = replace(
         RequestAttributes.from_request(request),
         known_source=not forwarded,
@@ -63,6 +74,7 @@ def check_gateway(
                 login=login or "?",
                 entry=gateway_name,
             )
+    yield from _check_tokens(pods, call, reader, gateway_name)
     yield from _check_denial(policies, call)
 
 
@@ -101,6 +113,8 @@ def check_backend(
     )
     prober = activator or reader.settings.knative_namespace
     refused = tuple(_check_probes(policies, prober, call.is_ambient)) if knative else ()
+    if in_mesh or reader.has_any(REQUEST_AUTHENTICATION, namespace):
+        yield from _check_tokens(pods, call, reader)
     yield from refused or _check_denial(policies, call)
     for policy, result in _evaluate(policies, "CUSTOM", call):
         if result is not False:
@@ -130,7 +144,43 @@ def find_anonymous_denial(pods: Workload, call: RequestAttributes, reader: Reade
     """Return a policy that denies a call without credentials, or leaves it to an authorizer."""
     policies = _list_policies(pods, reader)
     external = (ref_of(policy) for policy, result in _evaluate(policies, "CUSTOM", call) if result)
-    return next(external, None) or _find_denial(policies, call)
+    missing = (ref for ref, _ in _iter_missing_tokens(pods, call, reader))
+    return next(external, None) or next(missing, None) or _find_denial(policies, call)
+
+
+def _iter_missing_tokens(
+    pods: Workload, call: RequestAttributes, reader: Reader, gateway: str = ""
+) -> Iterator[tuple[Ref, str]]:
+    """Yield each RequestAuthentication that requires a token, and where the call lacks it."""
+    if call.after_login or call.is_ambient:  # a login may add the token, and ztunnel reads none
+        return
+    for policy in reader.list(REQUEST_AUTHENTICATION):
+        for rule in list_items(policy.get("spec"), "jwtRules"):
+            if rule.get("presence") != "REQUIRED" or not match_workload(policy, pods, gateway):
+                continue
+            headers = [str(item.get("name")).lower() for item in list_items(rule, "fromHeaders")]
+            headers += ["cookie"] if rule.get("fromCookies") else []
+            parameters = get_list(rule, "fromParams")
+            if not (headers or parameters):
+                headers, parameters = ["authorization"], ["access_token"]
+            if call.headers.keys().isdisjoint(headers) and call.parameters.isdisjoint(parameters):
+                where = f"header {headers[0]}" if headers else f"parameter {parameters[0]}"
+                yield ref_of(policy), where
+
+
+def _check_tokens(
+    pods: Workload, call: RequestAttributes, reader: Reader, gateway: str = ""
+) -> Iterator[Finding]:
+    for ref, where in _iter_missing_tokens(pods, call, reader, gateway):
+        yield Finding.of(
+            codes.POLICY_DENIES_REQUEST,
+            ref,
+            policy=str(ref),
+            why=f"requires a token in the {where}",
+            request="the request",
+            response="401 (Jwt is missing)",
+            remedy="send the token, or change the rule's presence",
+        )
 
 
 def _find_denial(policies: Attached, call: RequestAttributes) -> Ref | None:
@@ -154,6 +204,8 @@ def find_restriction(
         known_source=bool(gateway or caller),
         is_ambient=not gateway and _is_ambient(pods, reader),
     )
+    if missing := next(_iter_missing_tokens(pods, call, reader, gateway), None):
+        return missing[0]
     for action in ("CUSTOM", "DENY"):
         for policy, result in _evaluate(policies, action, call):
             if result is not False:
@@ -199,20 +251,36 @@ def _get_action(policy: Raw) -> str:
     return str((policy.get("spec") or {}).get("action") or "ALLOW")
 
 
-def _list_policies(pods: Workload, reader: Reader, gateway_name: str = "") -> Attached:
+def _list_policies(
+    pods: Workload, reader: Reader, gateway_name: str = "", route: Ref | None = None
+) -> Attached:
+    attached: Attached = []
+    for policy in reader.list(AUTHORIZATION_POLICY):
+        # Only a flag of istiod, which the input does not show, enforces a policy of a route.
+        is_of_route = route in _list_target_routes(policy)
+        applies = None if is_of_route else match_workload(policy, pods, gateway_name)
+        if applies is not False and annotations_of(policy).get("istio.io/dry-run") != "true":
+            attached.append((policy, applies))
+    return attached
+
+
+def _list_targets(policy: Raw) -> list[Raw]:
+    spec = policy.get("spec") or {}
+    return spec.get("targetRefs") or ([spec["targetRef"]] if spec.get("targetRef") else [])
+
+
+def _list_target_routes(policy: Raw) -> list[Ref]:
     return [
-        (policy, applies)
-        for policy in reader.list(AUTHORIZATION_POLICY)
-        if annotations_of(policy).get("istio.io/dry-run") != "true"
-        and (applies := match_workload(policy, pods, gateway_name)) is not False
+        Ref(*HTTP_ROUTE, ref_of(policy).namespace, str(item.get("name")))
+        for item in _list_targets(policy)
+        if item.get("kind") == "HTTPRoute"
     ]
 
 
 def match_workload(policy: Raw, pods: Workload, gateway_name: str) -> bool | None:
     """Return whether a policy applies to the pods, or None if it may. A backend has no gateway."""
     spec, namespace = policy.get("spec") or {}, ref_of(policy).namespace
-    targets = spec.get("targetRefs") or ([spec["targetRef"]] if spec.get("targetRef") else [])
-    if targets:
+    if targets := _list_targets(policy):
         if not gateway_name:  # a waypoint may enforce the policy
             is_service = any(item.get("kind") == "Service" for item in targets)
             return None if is_service and namespace in pods.namespaces else False
@@ -311,6 +379,7 @@ def _check_denial(policies: Attached, call: RequestAttributes) -> Iterator[Findi
             policy=str(ref),
             why=reason,
             request="the request",
+            response="403 (RBAC: access denied)",
             remedy=remedy,
         )
     if denials:
@@ -320,6 +389,8 @@ def _check_denial(policies: Attached, call: RequestAttributes) -> Iterator[Findi
         matters = allowed is None if action == "ALLOW" else action == "DENY" and result is not False
         if matters and applies is None:
             why = "the input does not show whether the policy is enforced on these pods"
+            if _list_target_routes(policy):
+                why = "Istio accepts and enforces it only with ENABLE_GATEWAY_API_HTTPROUTE_AUTH"
             yield Finding.of(codes.AUTHORIZATION_RESULT_UNKNOWN, ref, policy=str(ref), why=why)
         elif matters and result is None:
             why = f"it depends on {_describe_requirements(policy['spec'])}"

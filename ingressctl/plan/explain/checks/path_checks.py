@@ -66,8 +66,9 @@ def _check_gateway_policies(
     # The pod labels of a private Gateway that is not in the input would only be a guess.
     if hop.entry not in topology.private or gateways.find(hop.entry, reader):
         is_inside = topology.is_called_inside(hop.entry, hop.request.bare_host)
+        route = hop.answer.rule.source if isinstance(hop.answer, Hop) else None
         yield from authorization.check_gateway(
-            hop.entry, hop.request, reader=reader, forwarded=forwarded or is_inside
+            hop.entry, hop.request, reader=reader, forwarded=forwarded or is_inside, route=route
         )
         pods = authorization.find_gateway_pods(hop.entry, reader)
         yield from proxy_extensions.check(pods, hop.request, reader, hop.entry)
@@ -100,15 +101,18 @@ def _check_retries(hop: Attempt, reader: Reader) -> Iterator[Finding]:
 def _suggest_no_retries(provider: str, rule: TableRule, reader: Reader) -> str:
     """Return the advice for disabling a rule's retries.
 
-    An HTTPRoute cannot disable retries, and a controller would undo an edit of its route.
+    A controller would undo an edit of its route.
     """
     route_api, route = find_traits(provider, reader).route_api, reader.get(rule.source)
     is_generated = route is None or controller_of(route) is not None
-    name = rule.name.partition(".match[")[0]
+    name = rule.name.partition(".match")[0]
     if route_api == "VirtualService" and not is_generated:
         return f"set retries.attempts: 0 in {name}"
+    mesh_wide = "set defaultHttpRetryPolicy.attempts: 0 in Istio's meshConfig"
+    if rule.source.kind == "HTTPRoute" and not is_generated:
+        return f"set retry.attempts: 0 in {name}; before Gateway API 1.7, {mesh_wide}"
     if route_api in ("VirtualService", "HTTPRoute"):
-        return "set defaultHttpRetryPolicy.attempts: 0 in Istio's meshConfig"
+        return mesh_wide
     if not is_generated:
         return f"remove the retry policy of {name}"
     switch = remedies.TURN_ON_SWITCH.fill(name=differences.get_name(Switch.CONTOUR_SAFE_RETRIES))

@@ -4,6 +4,7 @@ import re
 from collections.abc import Iterator, Mapping
 from itertools import product
 from typing import Any
+from urllib.parse import parse_qs
 
 import msgspec
 
@@ -54,12 +55,16 @@ class RequestAttributes(Record):
     is_ambient: bool = False
     may_copy_claims: bool = True
     """Whether Istio may have copied a token's claims into headers."""
+    parameters: frozenset[str] = frozenset()
+    """The names in the query, where a token can be too."""
 
     @staticmethod
     def from_request(request: Request) -> RequestAttributes:
         """Return the attributes of a request from an unknown caller."""
+        names = frozenset(parse_qs(request.path.partition("?")[2]))
+        host = request.host.lower()
         return RequestAttributes(
-            request.method, request.host.lower(), request.bare_path, request.headers
+            request.method, host, request.bare_path, request.headers, parameters=names
         )
 
 

@@ -37,7 +37,7 @@ def check(pods: Workload, request: Request, reader: Reader, gateway: str = "") -
 def _has_token(policy: Raw, request: Request) -> bool:
     """Return whether a request has a header in which a RequestAuthentication looks for a JWT.
 
-    That policy lets a request without a token pass.
+    `authorization` reports a required token that is missing.
     """
     rules = get_spec(policy).get("jwtRules") or ()
     names = {

@@ -7,7 +7,7 @@ from ingressctl.api.kserve import route_labels
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Kind, Ref, kind_of, ref_of
 from ingressctl.core.access.policy import requires_credentials
-from ingressctl.core.kinds import AUTHORIZATION_POLICY, HTTP_ROUTE, INGRESS
+from ingressctl.core.kinds import AUTHORIZATION_POLICY, HTTP_ROUTE, INGRESS, REQUEST_AUTHENTICATION
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.checks import CheckContext
@@ -33,7 +33,7 @@ def _find_security_policy(endpoint: Endpoint, reader: Reader) -> Ref | None:
 
 
 def _find_authorization_policy(endpoint: Endpoint, reader: Reader) -> Ref | None:
-    """Return the AuthorizationPolicy that restricts an endpoint, at the gateway or at the pods.
+    """Return the policy of Istio that restricts an endpoint, at the gateway or at the pods.
 
     A policy on the service's own pods covers every endpoint, unless it admits the gateway.
     """
@@ -57,11 +57,13 @@ def _find_ingress(endpoint: Endpoint, reader: Reader) -> Ref | None:
 _FINDERS: Mapping[Kind, FindPolicy] = {
     policies.SECURITY: _find_security_policy,
     AUTHORIZATION_POLICY: _find_authorization_policy,
+    REQUEST_AUTHENTICATION: _find_authorization_policy,
 }
 _REMEDIES: Mapping[Kind, str] = {
     INGRESS: "add a policy at the other gateway, which ignores the Ingress's annotations",
     AUTHORIZATION_POLICY: "list every host and path, or select the service's pods as "
     "in docs/install/istio-mesh.md",
+    REQUEST_AUTHENTICATION: "require the token at each gateway, or at the service's pods",
     policies.SECURITY: "select the routes by their label with targetSelectors, as in "
     "docs/gateways/envoy-gateway.md",
 }

@@ -12,10 +12,10 @@ from ingressctl.api.formats.regexes import header_patterns, re2
 from ingressctl.api.kserve.inferenceservices import FieldTypeError
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref
-from ingressctl.core.kinds import AUTHORIZATION_POLICY
 from ingressctl.core.results.outcome import Finding
 from ingressctl.finding_codes import codes
 from ingressctl.plan.explain import graph_resolver
+from ingressctl.plan.explain.checks import authorization
 from ingressctl.plan.explain.tracer import Tracer
 from ingressctl.plan.routing import component_calls
 
@@ -63,7 +63,7 @@ def check_call(
 def check_graph(obj: Raw, tracer: Tracer) -> Iterator[Finding]:
     """Report the steps that are denied although the graph's client sends a token."""
     reader = tracer.tables.knative.original
-    if not reader.has_any(AUTHORIZATION_POLICY):
+    if not authorization.has_policies(reader):
         return
     try:
         graph = graph_resolver.resolve(obj, reader.snapshot, reader.settings, reader.providers)
@@ -102,7 +102,7 @@ def _trace(graph: Ref, url: str, headers: Headers, tracer: Tracer) -> list[Findi
         return []
     call = component_calls.Call(graph, "router", parts.netloc.rpartition("@")[2], True)
     request = component_calls.build_request(call, parts.path or "/", tracer.topology)
-    if not (request.entry and call.host and reader.has_any(AUTHORIZATION_POLICY)):
+    if not (request.entry and call.host and authorization.has_policies(reader)):
         return []
     explanation = tracer.trace(replace(request, headers=headers), request.entry)
     if not any(leaf.branch for leaf in explanation.leaves):

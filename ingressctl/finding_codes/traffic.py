@@ -303,9 +303,9 @@ TAG_NOT_FORWARDED = define(
 )
 """Cause: A transformer and KServe's graph router make their own request to the predictor, and leave
 out the tag header unless they are told to forward it. Or they call an address at which no route
-reads it. Where ingressctl writes the route, it refuses a tag that another version could answer. A
-graph that has no such route ignores the tag. The level is info for a transformer that does not
-declare the header.
+reads it. ingressctl's routes and its router refuse a tag that another version could answer.
+KServe's router ignores the tag if the graph has no such route. The level is info for a transformer
+that does not declare the header.
 
 Example: The transformer declares the header, but calls a host at which no route reads it.
 

@@ -382,6 +382,9 @@ roles:
     - apiGroups: ['']
       resources: [configmaps]
       verbs: [create, patch, delete]
+    - apiGroups: ['']
+      resources: [pods]
+      verbs: [patch]
   - when: [writes, knative]
     namespaced: true
     rules:

@@ -4,6 +4,7 @@ import json
 from dataclasses import dataclass, field, replace
 from functools import cached_property
 
+from ingressctl import __version__
 from ingressctl.api.knative import ingresses
 from ingressctl.api.refs import Ref
 from ingressctl.cluster.controller.mass_change_guard import GuardOptions
@@ -127,7 +128,7 @@ class Installation:
             ingress["ingressGateways"] = [PUBLIC_GATEWAY, STAFF_GATEWAY]
         if self.name == "envoy_gateway":
             ingress["gatewayImplementation"] = "envoy-gateway"
-        router = {"image": ROUTER_IMAGE, "graphSource": "ConfigMap"}
+        router = {"image": f"{ROUTER_IMAGE}:{__version__}", "graphSource": "ConfigMap"}
         router |= dict.fromkeys(("cpuRequest", "cpuLimit", "memoryRequest", "memoryLimit"), "1")
         data = {"ingress": json.dumps(ingress | more), "router": json.dumps(router)}
         return [

@@ -292,6 +292,9 @@ class Network:
             return [Answer(message.share, 200, echoed if is_revision else "")]
         if not program.calls:
             return [Answer(message.share, 200, program.version, deployment)]
+        for item in program.tag_filters:
+            if item.refuses(message.headers.get(item.header.lower(), "")):
+                return message.fail(400, item.error)
         answers = []
         copied = (TAG_HEADER,) if program.version.startswith(FORWARDING) else program.forwarded
         headers = {name: text for name, text in message.headers.items() if name in copied}

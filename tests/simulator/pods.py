@@ -5,15 +5,25 @@ Old pods stay until the new ones that have room are ready.
 
 import json
 import math
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from itertools import count, pairwise
 from urllib.parse import urlsplit
 
+from ingressctl import __version__
 from ingressctl.api import containers
 from ingressctl.api.formats.timestamps import format_timestamp
 from ingressctl.api.knative import keys
-from ingressctl.api.refs import Ref, controller_ref, is_alias, labels_of, owner_of, ref_of
-from ingressctl.core.kinds import DEPLOYMENT, HPA, SERVICE
+from ingressctl.api.kserve import inferencegraphs
+from ingressctl.api.refs import (
+    Ref,
+    annotations_of,
+    controller_ref,
+    is_alias,
+    labels_of,
+    owner_of,
+    ref_of,
+)
+from ingressctl.core.kinds import CONFIG_MAP, DEPLOYMENT, HPA, POD, SERVICE
 from tests.kingress.builders import NAMESPACE, build
 from tests.simulator import pod_objects
 from tests.simulator.installations import ACTIVATOR_ADDRESS
@@ -24,6 +34,11 @@ PROGRESS_DEADLINE_SECONDS = 600
 BACKOFF_SECONDS = 10
 MAX_REPORTED_DOWNLOADS = 5
 DEFAULT_PORT = 8080
+KUBELET_SYNC_SECONDS = 90
+"""The kubelet refreshes a pod's mounted ConfigMap this late, unless an annotation changes."""
+RELOAD_SECONDS = 1.5
+EARLIER_ROUTER = "router:earlier"
+"""The image of a router that ignores tag filters."""
 
 
 @dataclass(frozen=True)
@@ -36,6 +51,7 @@ class Program:
     calls: tuple[str, ...]
     forwarded: tuple[str, ...] = ()
     """The headers that a router copies into its calls."""
+    tag_filters: tuple[inferencegraphs.TagFilter, ...] = ()
 
 
 @dataclass(eq=False)
@@ -206,22 +222,33 @@ class Pods:
         port = (container.get("ports") or [{"containerPort": DEFAULT_PORT}])[0]
         flags = dict(pairwise(container.get("args") or ()))
         calls = list(filter(None, [containers.read_predictor_host(container).partition(":")[0]]))
+        mounted = self._read_graph(ref_of(deployment).namespace, pod)
         if "--graph-file" in flags:
-            calls = self._read_graph(ref_of(deployment).namespace, pod)
+            calls = _list_called_hosts(mounted) if mounted else []
         elif "--graph-json" in flags:
             calls = _list_called_hosts(flags["--graph-json"])
-        version = (env.get("VERSION") or container["image"]) + env.get("SUFFIX", "")
+        image = container["image"].removesuffix(f":{__version__}")
+        version = (env.get("VERSION") or image) + env.get("SUFFIX", "")
         version += self.image_suffixes.get(container["image"], "")
         is_router = "--graph-file" in flags or "--graph-json" in flags
         forwarded = (env.get("PROPAGATE_HEADERS") or "").lower().split(",") if is_router else ()
-        return Program(
-            version, port["containerPort"], port.get("name", ""), tuple(calls), tuple(forwarded)
-        )
+        ports = port["containerPort"], port.get("name", "")
+        return Program(version, *ports, tuple(calls), tuple(forwarded), _read_filters(mounted, pod))
 
     def _read_graph(self, namespace, pod):
+        """Return the graph that a pod mounts, or ""."""
+        if "--graph-file" not in (pod["containers"][0].get("args") or ()):
+            return ""
         (name,) = (item["configMap"]["name"] for item in pod["volumes"] if "configMap" in item)
         mounted = self._api.objects.get(Ref("", "ConfigMap", namespace, name))
-        return _list_called_hosts(mounted["data"]["graph.json"]) if mounted else []
+        return mounted["data"]["graph.json"] if mounted else ""
+
+    def _reload_filters(self, pods):
+        spec = pods.template["spec"]
+        mounted = self._read_graph(pods.deployment.namespace, spec)
+        if mounted and (filters := _read_filters(mounted, spec)) != pods.program.tag_filters:
+            pods.program = replace(pods.program, tag_filters=filters)
+            self._cluster.record_change()
 
     def _watch(self, ref, obj, is_deleted):
         delay = self._cluster.timing.draw_watch
@@ -234,6 +261,13 @@ class Pods:
             self._loop.call_later(delay(), self._sync_deployment, deployment)
         elif ref.group_kind == SERVICE and controller_ref(obj) and not is_deleted:
             self._loop.call_later(delay(), self._sync_endpoints, ref)
+        elif ref.group_kind == CONFIG_MAP and controller_ref(obj):
+            for pods in self.list_all():
+                self._loop.call_later(KUBELET_SYNC_SECONDS, self._reload_filters, pods)
+        elif ref.group_kind == POD and annotations_of(obj):
+            for pods in (*self.list_all(), *self.draining):
+                if pods.ref == ref:
+                    self._loop.call_later(RELOAD_SECONDS, self._reload_filters, pods)
 
     def _sync_deployment(self, ref):
         deployment = self._api.objects.get(ref)
@@ -373,6 +407,7 @@ class Pods:
                 deployment = self._api.objects.get(pods.deployment)
                 if deployment and deployment["spec"]["template"] == pods.template:
                     pods.program = self._read_program(deployment)
+            self._reload_filters(pods)
             pods.is_ready, pods.is_loading = True, False
             connect = self._cluster.network.connect
             namespace = pods.deployment.namespace
@@ -488,6 +523,12 @@ def _has_no_surge(deployment):
 
 def _get_rolling_update(deployment):
     return deployment["spec"].get("strategy", {}).get("rollingUpdate", {})
+
+
+def _read_filters(graph, pod):
+    if not graph or pod["containers"][0]["image"] == EARLIER_ROUTER:
+        return ()
+    return inferencegraphs.parse_spec(json.loads(graph)).tagFilters
 
 
 def _list_called_hosts(graph):

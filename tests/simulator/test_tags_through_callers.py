@@ -8,7 +8,9 @@ from contextlib import contextmanager
 import pytest
 
 from ingressctl.api.refs import Ref
+from ingressctl.cluster.client.api_errors import ApiStatusError
 from ingressctl.core.kinds import CONFIG_MAP, SERVICE
+from ingressctl.core.status import conditions
 from ingressctl.core.status.route_status import TAGGED_STEPS_ANNOTATION
 from ingressctl.core.waits import MOUNT_SECONDS
 from tests.simulator import installations
@@ -16,6 +18,7 @@ from tests.simulator.cluster import Cluster
 from tests.simulator.kserve.cluster import KServeCluster
 from tests.simulator.manifests import PREREQUISITES
 from tests.simulator.network import TAG_HEADER
+from tests.simulator.pods import EARLIER_ROUTER
 
 NAMESPACE, EXPLAIN = "team-a", "/v1/models/m:explain"
 GATEWAYS = ("istio", "gateway_api", "envoy")
@@ -188,6 +191,118 @@ def test_a_graph_refuses_a_new_canarys_tag_until_its_routers_have_moved_to_the_a
         edited = graph()
         edited["spec"]["timeout"] = 30
         assert watch(cluster, edited, "blue", host("g")) == {"v2"}
+
+
+IN_CLUSTER = f"g.{NAMESPACE}.svc.cluster.local"
+ANY_GRAPH = pytest.mark.parametrize(
+    ("graphs", "to"),
+    [
+        ([graph()], host("g")),
+        ([graph(mode="Knative")], host("g")),
+        ([graph(labels=PRIVATE)], IN_CLUSTER),
+        ([graph(name="inner"), graph({"graphName": "inner"}, labels=PRIVATE)], IN_CLUSTER),
+    ],
+    ids=["public", "knative", "private", "nested"],
+)
+
+
+def behind_transformer(percent):
+    return service(percent=percent, transformer=TRANSFORMER)
+
+
+def has_gateway_rules(cluster):
+    routes = (obj for ref, obj in cluster.api.objects.items() if ref.name == "g-graph")
+    return any(TAG_HEADER in json.dumps(obj.get("spec")).lower() for obj in routes)
+
+
+@ANY_GRAPH
+def test_our_router_refuses_the_tags_that_a_transformer_drops_without_a_restart(graphs, to):
+    with start(behind_transformer(None), *graphs) as cluster:
+        routers = cluster.pods.list_all("router")
+        assert watch(cluster, behind_transformer(0), "stable", to, 30) == {"v1"}
+        assert measure(cluster, "blue", to) == measure(cluster, "red", to) == FAILED
+        assert watch(cluster, behind_transformer(10), "stable", to, 30) == {"v1", "failed"}
+        assert measure(cluster, "blue", to) == FAILED
+        assert measure(cluster, "", to) == {"v1": 90, "v2": 10}
+        assert watch(cluster, behind_transformer(100), "blue", to, 30) == {"v2", "failed"}
+        assert watch(cluster, behind_transformer(50), "blue", to, 30) == {"v2", "failed"}
+        assert cluster.pods.list_all("router") == routers
+        assert not has_gateway_rules(cluster)
+
+
+@ANY_GRAPH
+def test_our_router_refuses_the_tags_of_a_knative_canary_behind_a_transformer(graphs, to):
+    def with_model(version, **fields):
+        return service(model(version, **fields), mode="Knative", transformer=TRANSFORMER)
+
+    with start(with_model("v1"), *graphs) as cluster:
+        assert measure(cluster, "latest", to) == {"v1": 100}
+        cluster.apply(with_model("v2", canaryTrafficPercent=10))
+        cluster.settle()
+        assert measure(cluster, "latest", to) == measure(cluster, "prev", to) == FAILED
+
+
+def test_a_router_whose_pod_cannot_be_annotated_reloads_its_filter_later():
+    def deny(write):
+        if write.ref.kind == "Pod":
+            raise ApiStatusError(403, "pods is forbidden", reason="Forbidden")
+
+    with start(behind_transformer(None), graph(labels=PRIVATE)) as cluster:
+        cluster.api.intercept = deny
+        assert watch(cluster, behind_transformer(10), "blue", IN_CLUSTER, 120) == {"failed"}
+        assert measure(cluster, "stable", IN_CLUSTER) == FAILED
+        ready = conditions.get_status(cluster.get(graph())["status"], "Ready")
+        assert ready == "True"
+
+
+def test_an_inner_graph_passes_the_tag_of_an_outer_step():
+    other = service(model("w1"), name="n")
+    inner = graph({"serviceName": "n"}, name="inner")
+    outer = graph({"graphName": "inner"}, {"serviceName": "m"})
+    with start(other, service(), service(percent=10), inner, outer) as cluster:
+        assert measure(cluster, "blue", host("g")) == {"w1": 100, "v2": 100}
+
+
+def test_a_private_graph_passes_a_private_tag():
+    labels = {"networking.knative.dev/visibility": "cluster-local"}
+    metadata = {"name": "latest-m-predictor", "namespace": NAMESPACE, "labels": labels}
+    placeholder = {"apiVersion": "v1", "kind": SERVICE[1], "metadata": metadata}
+    model_service = service(mode="Knative", transformer=TRANSFORMER)
+    with start(model_service, placeholder, graph(labels=PRIVATE)) as cluster:
+        assert measure(cluster, "latest", IN_CLUSTER) == {"v1": 100}
+
+
+@pytest.mark.parametrize(("setup", "start_seconds"), [("istio", 1), ("gateway_api", 130)])
+def test_the_gateway_refuses_a_tag_until_the_routers_of_an_earlier_release_are_gone(
+    setup, start_seconds
+):
+    with start(behind_transformer(None), behind_transformer(10), setup=setup) as cluster:
+        upgraded = configure_router(cluster)
+        cluster.apply(configure_router(cluster, image=EARLIER_ROUTER))
+        cluster.run(1)
+        cluster.apply(graph())
+        cluster.run(2 * MOUNT_SECONDS)
+        assert measure(cluster, "blue", host("g")) == FAILED
+        cluster.pods.default_start_seconds = start_seconds
+        assert watch(cluster, upgraded, "blue", host("g"), start_seconds + 30) == {"failed"}
+        assert not has_gateway_rules(cluster)
+        assert measure(cluster, "", host("g")) == {"v1": 90, "v2": 10}
+
+
+def test_the_gateway_refuses_a_tag_until_new_routers_have_the_filter_that_an_upgrade_adds():
+    with start(behind_transformer(None), behind_transformer(10), graph()) as cluster:
+        cluster.crash()
+        mounted = copy.deepcopy(cluster.api.objects[Ref(*CONFIG_MAP, NAMESPACE, "g-graph")])
+        spec = json.loads(mounted["data"]["graph.json"])
+        del spec["tagFilters"]
+        cluster.apply({**mounted, "data": {"graph.json": json.dumps(spec)}})
+        cluster.run(2 * MOUNT_SECONDS)
+        restart_without_records(cluster, [graph()])
+        cluster.run(10)
+        assert has_gateway_rules(cluster)
+        cluster.run(MOUNT_SECONDS)
+        assert not has_gateway_rules(cluster)
+        assert measure(cluster, "blue", host("g")) == FAILED
 
 
 def restart_without_records(cluster, graphs, *edits):

@@ -1,5 +1,5 @@
 """A kubelet that runs containers as plain processes, starting from `pod_manager`.
 
 It omits what routing tests do not need: image file systems, resource limits, service account
-tokens, logs and exec through the API server, and updates of mounted ConfigMaps.
+tokens, logs and exec through the API server, and the periodic refresh of mounted ConfigMaps.
 """

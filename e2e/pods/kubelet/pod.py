@@ -24,10 +24,13 @@ class Pod(PodState):
         self.containers: list[Container] = []
         self._path = f"/api/v1/namespaces/{self.namespace}/pods/{self.name}"
         self._terminating = asyncio.Event()
+        self._annotated = asyncio.Event()
         self._deleted = False
 
     def update(self, obj: Mapping[str, Any]) -> None:
         """Handle a new version of the Pod object."""
+        if obj["metadata"].get("annotations") != self.obj["metadata"].get("annotations"):
+            self._annotated.set()
         self.obj = obj
         self._dirty.set()  # a readiness gate may have changed
         if obj["metadata"].get("deletionTimestamp"):
@@ -86,10 +89,19 @@ class Pod(PodState):
             self.initialized = True
             self.mark_dirty()
             policy = spec.get("restartPolicy", "Always")
+            refreshing = sidecars.create_task(self._refresh_volumes())
             async with asyncio.TaskGroup() as tasks:
                 for ctr in self.containers:
                     tasks.create_task(ctr.run(mounts, policy))
+            refreshing.cancel()
         self.mark_dirty()
+
+    async def _refresh_volumes(self) -> None:
+        """Rewrite the volumes whenever an annotation changes, as a real kubelet does."""
+        while await self._annotated.wait():
+            self._annotated.clear()
+            with contextlib.suppress(sources.MissingSourceError, *api.REQUEST_ERRORS):
+                volumes.write(self, await sources.read(self.context.client, self.obj), None)
 
     async def _init(self, ctr: Container, mounts: volumes.Mounts) -> bool:
         policy = self.obj["spec"].get("restartPolicy", "Always")

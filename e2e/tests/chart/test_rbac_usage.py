@@ -357,6 +357,10 @@ def use_graph(bed: Bed) -> None:
     apply(bed, graph("hpa", 1))
     becomes(bed, "configmap", "pipe-graph")
     becomes(bed, "hpa", "pipe")
+    labels = {route_labels.GRAPH_LABEL: "pipe"}
+    metadata = {"name": "pipe", "namespace": "team-a", "labels": labels}
+    pod = {"containers": [{"name": "router", "image": "stub"}]}
+    apply(bed, {"apiVersion": "v1", "kind": "Pod", "metadata": metadata, "spec": pod})
     apply(bed, graph("hpa", 2))
     poll.until("two replicas", lambda: replicas(bed) == "2", seconds=SECONDS)
     apply(bed, graph("keda", 2))

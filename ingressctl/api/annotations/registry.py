@@ -295,6 +295,7 @@ INTERNAL_KEYS = frozenset(
         "alias-returned-at",
         "earlier-pods",
         "graph-checksum",
+        "graph-version",
         "hosts",
         "ingress-namespace",
         "keeps-image-names",

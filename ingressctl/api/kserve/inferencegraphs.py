@@ -17,6 +17,7 @@ from ingressctl.api.records import replace
 GROUP = "serving.kserve.io"
 KIND = (GROUP, "InferenceGraph")
 ROOT = "root"
+TAG_FILTERS = "tagFilters"
 
 RouterType = Literal["Sequence", "Splitter", "Ensemble", "Switch"]
 Dependency = Literal["", "Soft", "Hard"]
@@ -89,6 +90,18 @@ class RouterTimeouts(msgspec.Struct, frozen=True, gc=False, omit_defaults=True):
     serviceClient: Int64 | None = None
 
 
+class TagFilter(msgspec.Struct, frozen=True, gc=False):
+    """The only tags that a request may have in `header`. Any other one gets `error`."""
+
+    header: str
+    allowed: tuple[str, ...]
+    error: str
+
+    def refuses(self, tag: str) -> bool:
+        """Return whether a value of the header is refused. An empty one counts as no tag."""
+        return bool(tag) and tag not in self.allowed
+
+
 class Spec(msgspec.Struct, frozen=True, gc=False, omit_defaults=True):
     """The graph's nodes and the settings of its router pods."""
 
@@ -111,6 +124,8 @@ class Spec(msgspec.Struct, frozen=True, gc=False, omit_defaults=True):
     """Extension: patterns of step response headers to return to the client."""
     maxRequestBytes: Int64 | None = None
     """Extension: the maximum request body size. Larger requests get a 413."""
+    tagFilters: tuple[TagFilter, ...] = ()
+    """No field of an InferenceGraph: the controller adds it to the graph that routers mount."""
 
 
 def parse_spec(spec: Mapping[str, Any]) -> Spec:

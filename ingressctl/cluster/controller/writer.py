@@ -35,10 +35,12 @@ from ingressctl.cluster.client.rest import (
     decode_response,
     get_if_exists,
 )
+from ingressctl.cluster.controller import router_refresh
 from ingressctl.cluster.controller.write_result import REJECTION_REASONS as REJECTION_REASONS  # noqa: PLC0414 - re-export
 from ingressctl.cluster.controller.write_result import WriteResult as WriteResult  # noqa: PLC0414 - re-export
 from ingressctl.cluster.controller.write_result import select_status
 from ingressctl.core.drift import leftovers, managed_fields
+from ingressctl.core.kinds import CONFIG_MAP
 from ingressctl.core.results.outcome import Patch
 from ingressctl.core.store import serialization
 from ingressctl.core.store.serialization import ObjectScanner, StoreItem
@@ -321,9 +323,17 @@ class PlanWriter:
         result.written.add(apply.ref)
         self._conflicts.record_write(apply.ref, stored, action)
         self._update_cache(apply.ref, stored)
+        await self._refresh_routers(apply, stored, manager)
         if action == "apply" and apply.stored and not apply.is_shared:
             _, version, _ = serialization.get_identity(stored)
             result.needs_trim |= version == version_of(apply.stored)
+
+    async def _refresh_routers(self, apply: Apply, stored: StoreItem, manager: str) -> None:
+        async def patch(path: str, body: Raw) -> None:
+            await self._send("PATCH", path, {"fieldManager": manager}, body, MERGE_PATCH)
+
+        if apply.uid and apply.ref.group_kind == CONFIG_MAP:
+            await router_refresh.refresh(serialization.deserialize(stored), self._client, patch)
 
     async def _write_object(self, apply: Apply, action: WriteAction, manager: str) -> StoreItem:
         if apply.method == "apply":

@@ -107,17 +107,23 @@ def resolve(
         propagate = router_pod.format_propagated_headers(
             obj, configuration.load_router(reader), reader
         )
+        spec = replace(spec, tagFilters=graphs.list_router_filters(obj, reader))
     except configmaps.ConfigError:
         propagate = None
     return ResolvedGraph(graph.ref, spec, propagate, graph.stopped)
 
 
-def list_canary_calls(backend: Service, reader: Reader) -> Iterator[tuple[Call, str]]:
+def list_canary_calls(
+    backend: Service, headers: Mapping[str, str], reader: Reader
+) -> Iterator[tuple[Call, str]]:
     """Yield each call of a service with a canary, and its path, by a router or those behind it."""
     first = find_by_service(backend, reader.snapshot)
     if first is None:
         return
     with suppress(configmaps.ConfigError):  # has its own finding
+        filters = graphs.list_router_filters(first, reader)
+        if any(item.refuses(headers.get(item.header.lower(), "")) for item in filters):
+            return
         lost = {item.service for item in graphs.find_lost(first, reader)}
         reached = [first]
         for graph in reached:

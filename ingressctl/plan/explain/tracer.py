@@ -137,7 +137,7 @@ class Tracer:
             if not (leaf.share and leaf.service) or leaf.status:
                 continue
             own, hop = component_calls.find(leaf.service, self.tables.reader), leaf.hops[-1]
-            steps = graph_resolver.list_canary_calls(leaf.service, self.tables.reader)
+            steps = graph_resolver.list_canary_calls(leaf.service, hop.headers, self.tables.reader)
             for call, path in ((own, hop.path),) if own else steps:
                 tag = hop.headers.get(call.tag_header)
                 request = component_calls.build_request(call, path, self.topology)

@@ -185,6 +185,7 @@ COMPONENTS = Role(
         _allow_write(SCALED_OBJECT),
         _allow_read(CONFIG_MAP),
         _allow_write(CONFIG_MAP),
+        PolicyRule("", "pods", ("patch",), (WRITES,)),  # so that routers reload their graph
         permissions.allow_read(kinds.QUOTAS),
     ),
     (WORKLOADS,),

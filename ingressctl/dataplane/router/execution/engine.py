@@ -5,9 +5,9 @@ front, so that none of this happens per request.
 """
 
 import random
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 
-from ingressctl.api.kserve.inferencegraphs import ROOT, Spec
+from ingressctl.api.kserve.inferencegraphs import ROOT, Spec, TagFilter
 from ingressctl.api.switches import Switch
 from ingressctl.core.compat.differences import Compat
 from ingressctl.dataplane.http import wire
@@ -55,7 +55,7 @@ def build(
         chance=chance,
     )
     root = GraphBuilder(options).get_node(ROOT)
-    return GraphEngine(root, compat, makes_traces=makes_traces)
+    return GraphEngine(root, compat, spec.tagFilters, makes_traces=makes_traces)
 
 
 class GraphEngine:
@@ -69,10 +69,14 @@ class GraphEngine:
         "_propagates_traces",
         "_root",
         "_starts_traces",
+        "_tag_filters",
     )
 
-    def __init__(self, root: Step, compat: Compat, *, makes_traces: bool) -> None:
+    def __init__(
+        self, root: Step, compat: Compat, tag_filters: Iterable[TagFilter], *, makes_traces: bool
+    ) -> None:
         self._root = root
+        self._tag_filters = {item.header.lower().encode(): item for item in tag_filters}
         self._starts_traces = makes_traces
         self._propagates_traces = compat.is_enabled(Switch.ROUTER_PROPAGATE_TRACES)
         self._forwards_entity_headers = compat.is_enabled(Switch.ROUTER_CONTENT_HEADERS)
@@ -82,6 +86,10 @@ class GraphEngine:
 
     async def run(self, request: Request) -> Response:
         """Run the graph. Raises only CancelledError and DropConnectionError."""
+        for name, value in request.headers if self._tag_filters else ():
+            tag_filter = self._tag_filters.get(name)
+            if tag_filter and tag_filter.refuses(value.decode("latin-1")):
+                return errors.build_response(400, tag_filter.error)
         run = RequestContext(
             request, self._get_trace_parent(request.headers) if self._propagates_traces else None
         )

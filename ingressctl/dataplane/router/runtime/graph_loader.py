@@ -74,9 +74,12 @@ def _parse_and_validate(text: bytes, compat: Compat, name: str) -> LoadedGraph:
             (_prefix_path(refusal.path, refusal.message), refusal.remedy) for refusal in refusals
         )
         raise InvalidGraphError(tuple(problems))
-    return LoadedGraph(
-        spec, tuple(_describe_unknown_field(*field) for field in kserve_fields.find_unknown(obj))
+    unknown = (
+        _describe_unknown_field(path, name, known)
+        for path, name, known in kserve_fields.find_unknown(obj)
+        if path != f"spec.{inferencegraphs.TAG_FILTERS}"
     )
+    return LoadedGraph(spec, tuple(unknown))
 
 
 def warn_unknown_fields(unknown: Iterable[str]) -> None:

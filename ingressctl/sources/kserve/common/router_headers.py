@@ -9,6 +9,7 @@ from ingressctl.api.annotations.tag_header import read_tag_header
 from ingressctl.api.calls import Call
 from ingressctl.api.formats.regexes import header_patterns, re2
 from ingressctl.api.kserve import inferenceservices
+from ingressctl.api.kserve.inferencegraphs import TagFilter
 from ingressctl.api.kserve.inferenceservices import InferenceService
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, annotations_of, owner_of, ref_of
@@ -50,12 +51,14 @@ class TaggedStep(Value, frozen=True):
 
 
 class TagGuard(Value, frozen=True):
-    """What a graph's status and route need, so that each tag reaches its version or fails."""
+    """What a graph's status, routers and route need so that a tag reaches its version or fails."""
 
     record: str = ""
     """The value of the status annotation with the steps that get the header."""
+    filters: tuple[TagFilter, ...] = ()
+    """The tags that ingressctl's router lets pass."""
     build_rules: Callable[[Rule, str], Iterable[Rule]] = lambda *_: ()
-    """Given the graph's rule and provider, returns the rules that precede it."""
+    """Given the graph's rule and provider, returns the rules that stand in for the filters."""
 
 
 def list_tagged_steps(

@@ -12,6 +12,7 @@ from typing import Any
 from ingressctl.api.annotations import keys
 from ingressctl.api.calls import GRAPH_FILE
 from ingressctl.api.formats.mappings import get_mapping
+from ingressctl.api.kserve.inferencegraphs import TAG_FILTERS
 from ingressctl.api.refs import Raw, annotations_of
 from ingressctl.core.kinds import CONFIG_MAP, DEPLOYMENT, KNATIVE_SERVICE
 from ingressctl.sources.kserve.inferencegraph import graph_json, router_pod
@@ -19,7 +20,8 @@ from ingressctl.sources.kserve.inferencegraph.scope import GraphScope
 
 CHECKSUM = keys.GRAPH_CHECKSUM
 
-_SCALING_FIELDS = frozenset({"minReplicas", "maxReplicas", "scaleTarget", "scaleMetric"})
+_IGNORED_FIELDS = {"minReplicas", "maxReplicas", "scaleTarget", "scaleMetric", TAG_FILTERS}
+"""Only the autoscaler reads the first four, and running routers reload the last."""
 
 
 def build_annotations(scope: GraphScope) -> dict[str, str]:
@@ -51,10 +53,10 @@ def read_checksum(workload: Raw | None) -> str | None:
 
 
 def _compute_checksum(text: str) -> str:
-    """Hash a graph, ignoring its formatting and the fields that only the autoscaler reads."""
+    """Hash a graph, ignoring its formatting and the fields that need no new routers."""
     try:
         document: Any = json.loads(text)
-        fields = {key: value for key, value in document.items() if key not in _SCALING_FIELDS}
+        fields = {key: value for key, value in document.items() if key not in _IGNORED_FIELDS}
     except ValueError, AttributeError, RecursionError:  # the ConfigMap was edited by hand
         return ""
     return hashlib.sha256(json.dumps(fields, sort_keys=True).encode()).hexdigest()[:16]

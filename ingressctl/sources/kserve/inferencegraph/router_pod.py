@@ -10,6 +10,7 @@ from ingressctl.api.containers import HEADERS_VARIABLE
 from ingressctl.api.formats import quantities
 from ingressctl.api.formats.mappings import get_mapping, omit_empty
 from ingressctl.api.kserve.config.configmaps import RouterConfig
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw
 from ingressctl.api.switches import Switch
 from ingressctl.core.kinds import CONFIG_MAP
@@ -106,7 +107,8 @@ def build_configmap(scope: GraphScope, annotations: Mapping[str, str]) -> Raw:
     frame = scope.build_skeleton(
         "v1", CONFIG_MAP[1], labels, annotations, get_configmap_name(scope)
     )
-    return {**frame, "data": {GRAPH_FILE: graph_json.serialize(scope.spec, None)}}
+    spec = replace(scope.spec, tagFilters=scope.tags.filters)
+    return {**frame, "data": {GRAPH_FILE: graph_json.serialize(spec, None)}}
 
 
 def _build_args(scope: GraphScope, stored: Raw | None) -> list[str]:

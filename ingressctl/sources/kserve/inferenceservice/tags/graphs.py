@@ -1,21 +1,32 @@
 """Decide which tags of a request to a graph reach their version at every step.
 
-The steps of nested graphs count too, because a router calls another one without a gateway.
+A *step* is a call of a service with tag routing. Those of nested graphs count too, because a router
+calls another one without a gateway. A step is *lost* if the tag header does not arrive at a route
+that reads it: a router or a transformer drops it, or the address has no such route. A lost step
+still *delivers* the tags of the only version that can answer it.
+
+A graph with a lost step gets a *filter*, which allows the delivered tags and refuses all others.
+ingressctl's router enforces it. For any other router, the graph's route does, if there is one.
 """
 
 from collections.abc import Iterator
 from datetime import datetime
+from functools import partial
 
+from ingressctl import __version__
 from ingressctl.api import calls
 from ingressctl.api.annotations.tag_header import read_tag_header
 from ingressctl.api.formats.mappings import get_mapping, get_text, list_items
 from ingressctl.api.formats.network import urls
+from ingressctl.api.kserve.inferencegraphs import TAG_FILTERS, TagFilter
 from ingressctl.api.kserve.inferenceservices import LATEST_TAG, InferenceService
 from ingressctl.api.kserve.recorded_mode import read_mode
-from ingressctl.api.refs import Raw, Ref, ref_of
+from ingressctl.api.refs import Raw, Ref, owner_of, ref_of
 from ingressctl.api.switches import Switch
+from ingressctl.core import waits
 from ingressctl.core.calls import backends, callers
 from ingressctl.core.calls.backends import Identity
+from ingressctl.core.drift import managed_fields
 from ingressctl.core.model import HeaderMatch, Rule
 from ingressctl.core.provider_support.installed import find_traits, suggest_providers
 from ingressctl.core.snapshot import Reader
@@ -44,6 +55,8 @@ from ingressctl.sources.kserve.inferenceservice.workloads import split_bypass, u
 _AWAIT_TRANSFORMER = "wait until the earlier pods of the transformer have been replaced"
 _NO_STEP = "none"
 """An empty record, which differs from the missing one of an earlier release."""
+_ROUTERS_FILTER = "routers-filter"
+"""In the record, this means that no router is left that would ignore a filter."""
 
 
 class LostTag(Value, frozen=True):
@@ -66,9 +79,9 @@ def find_lost(graph: Raw, reader: Reader) -> Iterator[LostTag]:
 
 
 def guard(graph: Raw, reader: Reader, now: datetime) -> TagGuard:
-    """Find the steps at which a route reads the tag header. Raises ConfigError.
+    """Find the lost steps, and build their filters. Raises ConfigError.
 
-    The graph's status records them, because a router's earlier pods cannot be read.
+    The graph's status records the other steps, because a router's earlier pods cannot be read.
     """
     steps = router_headers.list_tagged_steps(graph, reader, with_routers=reader.snapshot.is_live)
     recorded = _read_record(graph)
@@ -78,19 +91,23 @@ def guard(graph: Raw, reader: Reader, now: datetime) -> TagGuard:
         if not _is_read(step, reader)
         or (_format_key(step) not in recorded and _may_lose_tag(step, reader, now))
     ]
-    record = ",".join(sorted({*map(_format_key, steps)} - {*map(_format_key, lost)}))
+    filters = _build_filters(graph, steps, lost, reader)
+    keys = {*map(_format_key, steps)} - {*map(_format_key, lost)}
+    if _do_routers_filter(graph, filters, reader, now):
+        return TagGuard(",".join(sorted({*keys, _ROUTERS_FILTER})), filters)
+    record = ",".join(sorted(keys))
     if reader.settings.controller.workloads.obeys_flags and reader.is_enabled(Switch.TAG_ROUTING):
         record = record or _NO_STEP
+    return TagGuard(record, filters, partial(_build_rules, filters, steps, reader))
 
-    def build_rules(rule: Rule, provider: str) -> Iterator[Rule]:
-        if reader.providers[provider].capabilities.issuperset(("header-match", "refusals")):
-            for header in dict.fromkeys(step.header.lower() for step in lost):
-                own = [step for step in steps if step.header.lower() == header]
-                yield from _build_rules(
-                    rule, own, [step for step in own if step in lost], provider, reader
-                )
 
-    return TagGuard(record, build_rules)
+def list_router_filters(graph: Raw, reader: Reader) -> tuple[TagFilter, ...]:
+    """Return the filters that the routers enforce once they are updated. Raises ConfigError."""
+    if not _has_own_router(reader):
+        return ()
+    steps = router_headers.list_tagged_steps(graph, reader)
+    lost = [step for step in steps if not _is_read(step, reader)]
+    return _build_filters(graph, steps, lost, reader)
 
 
 def list_foreign_tags(service: InferenceService, reader: Reader) -> tuple[str, ...]:
@@ -154,28 +171,85 @@ def _is_read(step: TaggedStep, reader: Reader) -> bool:
     return not (router_headers.check_forwarding(step, reader) or _check_address(step, reader))
 
 
+def _has_own_router(reader: Reader) -> bool:
+    """Return whether routers run ingressctl's program, since no other mounts its graph."""
+    is_own = reader.settings.controller.workloads.obeys_flags
+    return is_own and configuration.load_router(reader).graphSource == "ConfigMap"
+
+
+def _do_routers_filter(
+    graph: Raw, filters: tuple[TagFilter, ...], reader: Reader, now: datetime
+) -> bool:
+    """Return whether every router of the graph is known to enforce its filters.
+
+    Releases up to 0.14.0 ignore them, and only the image's tag shows a router's release. After an
+    upgrade, the earlier routers must also be gone, and the others must have loaded the filters.
+    """
+    if not (reader.is_enabled(Switch.TAG_ROUTING) and _has_own_router(reader)):
+        return False
+    image = configuration.load_router(reader).image
+    if not image.partition("@")[0].endswith(f":{__version__}"):
+        return False
+    if _ROUTERS_FILTER in _read_record(graph) or not reader.snapshot.is_live:
+        return True
+    for obj in reader.owned(owner_of(graph)):
+        containers = list_items(get_mapping(obj, "spec", "template", "spec"), "containers")
+        if containers and containers[0].get("image") != image:
+            return False
+        if filters and (mounted := get_text(obj, "data", calls.GRAPH_FILE)):
+            written = managed_fields.get_last_write_time(obj)
+            if TAG_FILTERS not in mounted or waits.wait(waits.MOUNT_SECONDS, written, reader, now):
+                return False
+    return not used_backends.has_earlier_routers(graph, reader, now)
+
+
+def _build_filters(
+    graph: Raw, steps: list[TaggedStep], lost: list[TaggedStep], reader: Reader
+) -> tuple[TagFilter, ...]:
+    """Return a filter for each header that a step loses."""
+    filters = []
+    for header in dict.fromkeys(step.header.lower() for step in lost):
+        own = [step for step in steps if step.header.lower() == header]
+        own_lost = [step for step in own if step in lost]
+        # A step without a canary ignores the tags that are meant for another one.
+        split = [step for step in own_lost if _has_canary(step.service)]
+        known = _list_known(own, reader, with_private=cluster_local.is_marked_private(graph))
+        known += (tag for step in own_lost for tag in list_foreign_tags(step.service, reader))
+        delivered = set(known).intersection(*(_list_delivered(step, reader) for step in split))
+        allowed = tuple(tag for tag in dict.fromkeys(known) if tag in delivered)
+        hosts = _list_hosts((split or own_lost)[0].service, reader)
+        error = header_rules.format_redirect("graph", hosts)
+        filters.append(TagFilter(own[0].header, allowed, error))
+    return tuple(filters)
+
+
+def _list_known(steps: list[TaggedStep], reader: Reader, *, with_private: bool) -> list[str]:
+    tags = [tag for step in steps for tag in _list_hosts(step.service, reader)]
+    targets = (target for step in steps for target in _list_targets(step.service))
+    tags += filter(None, (get_text(target, "tag") for target in targets)) if with_private else ()
+    return list(dict.fromkeys(tags))
+
+
 def _build_rules(
-    rule: Rule, steps: list[TaggedStep], lost: list[TaggedStep], provider: str, reader: Reader
+    filters: tuple[TagFilter, ...],
+    steps: list[TaggedStep],
+    reader: Reader,
+    rule: Rule,
+    provider: str,
 ) -> Iterator[Rule]:
-    """Yield rules that forward the tags which reach their version, and refuse all others."""
-    header = steps[0].header
-    known = dict.fromkeys(tag for step in steps for tag in _list_hosts(step.service, reader))
-    # A step without a canary ignores the tags that are meant for another one.
-    split = [step for step in lost if _has_canary(step.service)]
-    passed = set(known).intersection(*(_list_delivered(step, reader) for step in split))
-    for tag in (tag for tag in known if tag in passed):
-        forwarding = header_rules.build_forwarding_rule(rule, tag)
-        yield header_rules.require_header(forwarding, HeaderMatch(header, "exact", tag))
-    hosts = _list_hosts((split or lost)[0].service, reader)
-    text = header_rules.format_redirect("graph", hosts)
-    if gateways.allows_regex(configuration.load_ingress(reader), find_traits(provider, reader)):
-        yield header_rules.build_refusal(rule, header, text)
-    else:
-        yield from (
-            header_rules.build_refusal(rule, header, text, tag)
-            for tag in known
-            if tag not in passed
-        )
+    """Yield the rules with which a gateway enforces the filters."""
+    if not reader.providers[provider].capabilities.issuperset(("header-match", "refusals")):
+        return
+    for item in filters:
+        for tag in item.allowed:
+            forwarding = header_rules.build_forwarding_rule(rule, tag)
+            yield header_rules.require_header(forwarding, HeaderMatch(item.header, "exact", tag))
+        if gateways.allows_regex(configuration.load_ingress(reader), find_traits(provider, reader)):
+            yield header_rules.build_refusal(rule, item.header, item.error)
+            continue
+        own = [step for step in steps if step.header.lower() == item.header.lower()]
+        for tag in filter(item.refuses, _list_known(own, reader, with_private=False)):
+            yield header_rules.build_refusal(rule, item.header, item.error, tag)
 
 
 def _list_delivered(step: TaggedStep, reader: Reader) -> frozenset[str]:

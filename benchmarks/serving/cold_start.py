@@ -19,19 +19,18 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 import aiohttp
-import yaml
 
 from benchmarks.controller import log_figures, log_progress
 from benchmarks.output import print_figures
 from benchmarks.serving import services, stacks
 from benchmarks.serving.measurements import LOAD_SECONDS, SETTLE_SECONDS, Figures
 from benchmarks.serving.stacks import Images, Stack
-from e2e.bed import go_build, helm, http_checks, poll, programs
+from e2e.bed import go_build, http_checks, poll, programs
 from e2e.knative import client
 from e2e.node.images import builder, catalog
 from e2e.node.node import Node
 from e2e.scale import cluster
-from ingressctl.api.knative import keys
+from ingressctl.api.knative import deployment_config, keys
 
 HERE = Path(__file__).parent
 REGISTRY = "registry.example.com"
@@ -83,9 +82,8 @@ def ensure_images() -> Images:
             name = renamed[program.image] = f"{REGISTRY}/knative-{program.name}:1"
             context = {"program": go_build.ensure_built(program)}
             builder.ensure_image(name, HERE / "program.Containerfile", context)
-    values = yaml.safe_load((helm.CHART / "values.yaml").read_text("utf-8"))
     deployment = {
-        "queue-sidecar-image": values["knativeServing"]["queueProxyImage"],
+        "queue-sidecar-image": deployment_config.DEFAULT_IMAGE,
         "registries-skipping-tag-resolving": REGISTRY,
     }
     image = {"repository": catalog.REPOSITORY}

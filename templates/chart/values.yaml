@@ -183,9 +183,9 @@ knativeServing:
   # -- Create the knative-serving namespace and Knative's ConfigMaps. Leave disabled to keep those
   # of an earlier Knative installation.
   createConfig: false
-  # -- Image of the queue-proxy sidecar, if createConfig is set. Changing it restarts the pods of
-  # every revision.
-  queueProxyImage: gcr.io/knative-releases/knative.dev/serving/cmd/queue:v1.21.1
+  # -- Image of the queue-proxy sidecar, if createConfig is set. Setting it restarts the pods of
+  # every revision. If empty, new revisions get that of Knative 1.24.2, and the others keep theirs.
+  queueProxyImage: ""
   # -- Registries that the controller may contact to resolve image tags, such as `ghcr.io` or
   # `*.example.com:5000`. Other images keep their tags. If empty, it contacts any registry.
   allowedRegistries: []

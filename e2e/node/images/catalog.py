@@ -11,6 +11,7 @@ from e2e.node import packages, registry
 from e2e.node.images.builder import ensure_image
 from e2e.pods.images import kserve_home
 from ingressctl import __version__
+from ingressctl.api.knative import deployment_config
 
 HERE = Path(__file__).resolve().parent
 ROOT = HERE.parents[2]
@@ -78,7 +79,8 @@ def _ensure_stand_ins(values: helm.Values) -> None:
     files = {"usr/local/bin/envoy": envoy, **{name: Path("/", name) for name in libraries}}
     ensure_image(values["gateway"]["image"], HERE / "envoy.Containerfile", files)
     queue = {"queue": go_build.ensure_built(programs.QUEUE_PROXY)}
-    ensure_image(values["knativeServing"]["queueProxyImage"], HERE / "queue.Containerfile", queue)
+    for name in (deployment_config.DEFAULT_IMAGE, deployment_config.FORMER_CHART_IMAGE):
+        ensure_image(name, HERE / "queue.Containerfile", queue)
 
 
 def _ensure_kserve_image(values: helm.Values) -> None:

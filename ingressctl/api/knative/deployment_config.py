@@ -11,7 +11,9 @@ from ingressctl.api.records import Record
 
 NAME = "config-deployment"
 IMAGE_KEY = "queue-sidecar-image"
-DEFAULT_IMAGE = "gcr.io/knative-releases/knative.dev/serving/cmd/queue:v1.21.1"
+DEFAULT_IMAGE = "gcr.io/knative-releases/knative.dev/serving/cmd/queue:v1.24.2"
+FORMER_CHART_IMAGE = "gcr.io/knative-releases/knative.dev/serving/cmd/queue:v1.21.1"
+"""The default that the chart wrote into this ConfigMap until 0.14.0. It now leaves the key out."""
 
 _SPREAD = "prefer-spread-revision-over-nodes"
 _LOCAL_REGISTRIES = "kind.local,ko.local,dev.local"

@@ -33,7 +33,7 @@ knative: {ingressClasses: []}
 knativeServing:
   enabled: false
   createConfig: false
-  queueProxyImage: gcr.io/knative-releases/knative.dev/serving/cmd/queue:v1.21.1
+  queueProxyImage: ""
   config: {}
   activator:
     replicas: 2

@@ -8,7 +8,7 @@ import hashlib
 import json
 from collections.abc import Mapping
 
-from ingressctl.api.knative import keys
+from ingressctl.api.knative import deployment_config, keys
 from ingressctl.api.knative.autoscaling import Annotations
 from ingressctl.api.refs import Raw, annotations_of, labels_of
 from ingressctl.extensions.serving import resources
@@ -30,8 +30,7 @@ def declare(
     digests: Mapping[str, str],
 ) -> None:
     """Add the Deployment. An existing one keeps its selector and the autoscaler's replicas."""
-    inputs = _hash_inputs(revision, config)
-    if stored is not None and _is_template_current(stored, inputs, config):
+    if stored is not None and _is_template_current(stored, revision, config):
         labels, annotations, spec = labels_of(stored), annotations_of(stored), stored["spec"]
     else:
         labels = _keep_foreign(labels_of(stored or {}), revision.child_labels)
@@ -40,7 +39,7 @@ def declare(
     state.add_child(
         resources.DEPLOYMENT,
         revision.deployment_name,
-        {**labels, INPUTS_LABEL: inputs},
+        {**labels, INPUTS_LABEL: _hash_inputs(revision, config.pod_settings)},
         annotations,
         is_pinned=True,
         spec={**spec, "progressDeadlineSeconds": _get_progress_deadline(revision, config)},
@@ -78,18 +77,23 @@ def list_images(deployment: Raw) -> dict[str, str]:
     return {item.get("name") or "": item.get("image") or "" for item in containers}
 
 
-def _hash_inputs(revision: Revision, config: RevisionConfig) -> str:
+def _hash_inputs(revision: Revision, settings: Mapping[str, str]) -> str:
     """Hash what users can change. The spec is immutable, and defaults are left out on purpose.
 
     Changing this function restarts the pods of every Revision on upgrade.
     """
-    inputs = (revision.child_labels, revision.pod_annotations, config.pod_settings)
+    inputs = (revision.child_labels, revision.pod_annotations, settings)
     return hashlib.sha256(json.dumps(inputs, sort_keys=True).encode()).hexdigest()[:16]
 
 
-def _is_template_current(stored: Raw, inputs: str, config: RevisionConfig) -> bool:
+def _is_template_current(stored: Raw, revision: Revision, config: RevisionConfig) -> bool:
     if recorded := labels_of(stored).get(INPUTS_LABEL):
-        return recorded == inputs
+        # An upgrade of the chart removes the image that it used to set, which is no user's edit.
+        key = f"{deployment_config.NAME}/{deployment_config.IMAGE_KEY}"
+        former = {key: deployment_config.FORMER_CHART_IMAGE, **config.pod_settings}
+        return any(
+            recorded == _hash_inputs(revision, item) for item in (config.pod_settings, former)
+        )
     # Knative rendered it from the same ConfigMaps, unless the sidecar image has changed since.
     image = list_images(stored).get(queue_proxy.NAME)
     return image is not None and config.deployment.queue_image in ("", image)

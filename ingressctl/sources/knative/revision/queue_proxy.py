@@ -1,4 +1,6 @@
-"""Build the container of Knative's queue-proxy sidecar, as Knative Serving 1.21 does.
+"""Build the container of Knative's queue-proxy sidecar, as Knative Serving 1.21.1 does.
+
+Later images only add optional variables for TLS between pods, which ingressctl does not support.
 
 Even the order of JSON fields is Knative's, so that handing a cluster back restarts no pod.
 """

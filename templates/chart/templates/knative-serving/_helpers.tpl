@@ -54,9 +54,10 @@ localGatewayService: envoy.contour-internal.{{ include "ingressctl.serviceDomain
 {{- if and (eq .Values.mesh.mode "sidecar") (has "istio" .Values.knative.ingressClasses) -}}
 {{- $_ := set $network "enable-mesh-pod-addressability" "true" -}}
 {{- end -}}
-{{- $config := dict "network" $network "deployment" (dict "queue-sidecar-image" .Values.knativeServing.queueProxyImage) -}}
+{{- $config := dict "network" $network -}}
 {{- /* These exist even if empty, so that removing a ConfigMap's last key from the values takes effect. */ -}}
-{{- range list "autoscaler" "defaults" "domain" "features" "gc" "logging" "observability" }}{{ $_ := set $config . dict }}{{ end -}}
+{{- range list "autoscaler" "defaults" "deployment" "domain" "features" "gc" "logging" "observability" }}{{ $_ := set $config . dict }}{{ end -}}
+{{- with .Values.knativeServing.queueProxyImage }}{{ $_ := set $config.deployment "queue-sidecar-image" . }}{{ end -}}
 {{- if and .Values.configuration.create (not (hasKey $overrides "domain")) -}}
 {{- $_ := set $config.domain (.Values.configuration.ingress.ingressDomain | default "example.com") "" -}}
 {{- end -}}

@@ -50,6 +50,9 @@ data:
   {{- range $key, $value := $data }}
   {{ quote $key }}: {{ kindIs "string" $value | ternary $value (toJson $value) | quote }}
   {{- end }}
+{{- else if eq $suffix "deployment" }}
+{{- /* Without the field, an upgrade that removes the chart's last key would delete others' keys too. */}}
+data: {}
 {{- end }}
 {{- end }}
 {{- end }}

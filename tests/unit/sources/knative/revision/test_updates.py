@@ -45,6 +45,18 @@ def test_a_new_default_restarts_nothing(monkeypatch):
     assert cluster.template == template
 
 
+def test_a_chart_that_stops_setting_its_former_image_restarts_nothing():
+    cluster = deploy()
+    cluster.configure("deployment", {"queue-sidecar-image": deployment_config.FORMER_CHART_IMAGE})
+    template = cluster.template
+    cluster.configure("deployment", {"queue-sidecar-image": None})
+    cluster.apply(REVISION)
+    assert cluster.template == template
+    assert deploy().sidecar["image"] == deployment_config.DEFAULT_IMAGE
+    cluster.configure("deployment", {"queue-sidecar-image": deployment_config.DEFAULT_IMAGE})
+    assert cluster.sidecar["image"] == deployment_config.DEFAULT_IMAGE
+
+
 def test_the_hash_of_the_inputs_never_changes():
     cluster = deploy({"team": "ml"})
     cluster.configure("deployment", {"queueSidecarImage": "queue:1"})

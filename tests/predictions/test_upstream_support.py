@@ -241,9 +241,9 @@ def build_object(types, type_name):
     return {"a": fields} if field_types.MAP in wrappers else fields
 
 
-@pytest.mark.parametrize("kind", knative_fields.FIELD_TREES, ids=lambda kind: kind[1])
+@pytest.mark.parametrize("kind", knative_fields.KINDS, ids=lambda kind: kind[1])
 def test_no_field_of_knative_is_unknown(kind):
     types = projects.KNATIVE.load(list(projects.KNATIVE.tags)[-1])["fields"]
-    unknown = unknown_fields.find(build_object(types, kind[1]), knative_fields.FIELD_TREES[kind])
+    unknown = unknown_fields.find(build_object(types, kind[1]), knative_fields.get_tree(kind))
     assert kind[1] in types
     assert [field.path for field in unknown] == []

@@ -125,6 +125,9 @@
 - settings: "config-defaults:*container-name-template"
   cells: Knative
   inert: The containers of an InferenceService already have names.
+- settings: "config-features:domainmapping-*"
+  cells: Knative
+  inert: It applies to DomainMappings.
 - settings: "config-network:autocreate*"
   cells: Knative
   inert: It applies to DomainMappings.

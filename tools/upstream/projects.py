@@ -6,6 +6,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
+from ingressctl.api.knative import releases as knative_releases
 from ingressctl.api.kserve import releases
 from tools.upstream import knative, kserve
 from tools.upstream.checkouts import Checkout, UpstreamError
@@ -60,7 +61,12 @@ KSERVE = Project(
 )
 KNATIVE = Project(
     "Knative Serving",
-    {"1.21": "knative-v1.21.1"},
+    {
+        knative_releases.format_version(
+            known[:2]
+        ): f"knative-v{knative_releases.format_version(known)}"
+        for known in knative_releases.KNOWN
+    },
     "knative-v",
     knative.extract,
     knative.MODELED_CODE,

@@ -2,35 +2,22 @@
 
 Both projects ignore a key that they do not know. They also have keys that ingressctl does not read,
 and add more with each release, so a key counts as misspelled only if it is very close to one here,
-and no known release of KServe declares it.
+and no known release of either declares it.
 """
 
 import re
 from functools import lru_cache
 
 from ingressctl.api.formats.messages import spelling
+from ingressctl.api.knative import upstream as knative
 from ingressctl.api.kserve import upstream
 
 _NAMES_BY_DOMAIN = {
-    "autoscaling.knative.dev": (
-        "activation-scale class initial-scale initialScale max-scale maxScale metric "
-        "metric-aggregation-algorithm metricAggregationAlgorithm min-scale minScale "
-        "panic-threshold-percentage panicThresholdPercentage panic-window-percentage "
-        "panicWindowPercentage scale-down-delay scaleDownDelay scale-to-zero-pod-retention-period "
-        "scaleToZeroPodRetentionPeriod target target-burst-capacity targetBurstCapacity "
-        "target-utilization-percentage targetUtilizationPercentage window"
-    ),
-    "features.knative.dev": "http-full-duplex queueproxy-podinfo",
-    "networking.knative.dev": (
-        "certificate-class certificate.class disable-auto-tls disableAutoTLS "
-        "disable-external-domain-tls http-protocol httpOption ingress-class ingress.class"
-    ),
+    **{
+        f"{name}.knative.dev": " ".join(knative.list_annotations(f"{name}.knative.dev"))
+        for name in ("autoscaling", "features", "networking", "queue.sidecar.serving")
+    },
     "prometheus.kserve.io": "path port",
-    "queue.sidecar.serving.knative.dev": (
-        "cpu-resource-limit cpu-resource-request ephemeral-storage-resource-limit "
-        "ephemeral-storage-resource-request memory-resource-limit memory-resource-request "
-        "resource-percentage resourcePercentage"
-    ),
     "serving.knative.dev": "no-gc progress-deadline rollout-duration rolloutDuration",
     "serving.kserve.io": (
         "autoscalerClass deploymentMode disable-auto-update disable-localmodel "
@@ -103,14 +90,18 @@ def is_invented(key: str) -> bool:
 
 
 def is_unchecked(key: str) -> bool:
-    """Return whether KServe may act on a key in a way that is not predicted.
+    """Return whether KServe or Knative may act on a key in a way that is not predicted.
 
     That is so if no known release declares it, unless it merely misspells a known key.
     """
     if key in UNMODELED_KEYS:
         return True
-    is_known = not upstream.has_kserve_prefix(key) or key in KEYS or upstream.is_declared_key(key)
-    return not (is_known or find_meant(key))
+    is_upstream = upstream.has_kserve_prefix(key) or key.partition("/")[0] in _NAMES_BY_DOMAIN
+    return is_upstream and not (_is_known(key) or find_meant(key))
+
+
+def _is_known(key: str) -> bool:
+    return key in KEYS or upstream.is_declared_key(key) or knative.is_declared_key(key)
 
 
 def find_similar(key: str) -> str:
@@ -133,7 +124,7 @@ def is_invalid_flag(key: str, value: object) -> bool:
 def find_meant(key: str) -> str:
     """Return the key that this one misspells, or "" if it is correct or unrelated."""
     domain, _, name = key.lower().rpartition("/")
-    if key in KEYS or len(key) > _MAX_LENGTH or "." not in domain or upstream.is_declared_key(key):
+    if len(key) > _MAX_LENGTH or "." not in domain or _is_known(key):
         return ""
     name = _normalize(name)
     domains = [known for known in _NAMES_BY_DOMAIN if _is_within(domain, known, 2)]

@@ -1,7 +1,6 @@
 """Find the entries of Knative's ConfigMaps that are accepted but have no effect."""
 
 from collections.abc import Collection, Iterator, Mapping, Sequence
-from dataclasses import fields
 
 import yaml
 
@@ -14,6 +13,7 @@ from ingressctl.api.knative import (
     gc_config,
     network_config,
     serving_config,
+    upstream,
 )
 from ingressctl.api.knative.admission import warnings
 from ingressctl.api.knative.admission.fields import Node
@@ -27,48 +27,11 @@ CONFIG_MAPS = tuple(
 )
 """The ConfigMaps of Knative Serving and its network layers."""
 
-_QUANTITIES = tuple(
-    f"{name}-{side}" for name in serving_config.RESOURCES for side in serving_config.SIDES
+_CHECKED = (
+    *(autoscaler_config.NAME, deployment_config.NAME, gc_config.NAME),
+    *(serving_config.DEFAULTS, serving_config.FEATURES, "config-network"),
 )
-_TLS_SETTINGS = ("min-version", "max-version", "cipher-suites", "curve-preferences")
-_POD_FEATURES = (
-    "affinity dnsconfig dnspolicy fieldref hostaliases hostipc hostnetwork hostpid init-containers "
-    "nodeselector persistent-volume-claim persistent-volume-write priorityclassname "
-    "runtimeclassname schedulername securitycontext shareprocessnamespace tolerations "
-    "topologyspreadconstraints volumes-csi volumes-emptydir volumes-hostpath volumes-image "
-    "volumes-ephemeral volumes-mount-propagation"
-)
-_KEYS: Mapping[str, Collection[str]] = {
-    autoscaler_config.NAME: [
-        field.name.replace("_", "-") for field in fields(autoscaler_config.AutoscalerConfig)
-    ],
-    serving_config.FEATURES: (
-        *(f"kubernetes.podspec-{name}" for name in _POD_FEATURES.split()),
-        *"autodetect-http2 kubernetes.containerspec-addcapabilities multi-container "
-        "multi-container-probing queueproxy.mount-podinfo queueproxy.resource-defaults "
-        "secure-pod-defaults tag-header-based-routing".split(),
-    ),
-    serving_config.DEFAULTS: (
-        *(f"revision-{name}" for name in _QUANTITIES),
-        *"allow-container-concurrency-zero container-concurrency container-concurrency-max-limit "
-        "container-name-template enable-service-links init-container-name-template "
-        "max-revision-timeout-seconds revision-idle-timeout-seconds "
-        "revision-response-start-timeout-seconds revision-timeout-seconds".split(),
-    ),
-    deployment_config.NAME: (
-        *(f"queue-sidecar-{name}" for name in (*_QUANTITIES, "image", "rootca", "token-audiences")),
-        *(f"queue-sidecar-tls-{name}" for name in _TLS_SETTINGS),
-        *"default-affinity-type digest-resolution-timeout pod-is-always-schedulable "
-        "progress-deadline registries-skipping-tag-resolving runtime-class-name".split(),
-    ),
-    "config-network": network_config.KEYS,
-    gc_config.NAME: (
-        "max-non-active-revisions",
-        "min-non-active-revisions",
-        "retain-since-create-time",
-        "retain-since-last-active-time",
-    ),
-}
+"""The ConfigMaps that have a fixed set of keys."""
 _FLAG_VALUES = ("enabled", "allowed", "disabled")
 _SECURE_DEFAULTS_VALUES = ("enabled", "AllowRootBounded", "disabled")
 _NETWORK_CHOICES = {
@@ -81,7 +44,12 @@ _CLASS_KEY = "pod-autoscaler-class"
 
 def list_keys() -> Iterator[tuple[str, str]]:
     """Yield each known key with the name of its ConfigMap."""
-    return ((name, key) for name, keys in _KEYS.items() for key in dict.fromkeys(keys))
+    return ((name, key) for name in _CHECKED for key in _list_known(name))
+
+
+def _list_known(name: str) -> Collection[str]:
+    legacy = network_config.LEGACY_KEYS if name == "config-network" else ()
+    return (*upstream.load_settings().config[name], *legacy) if name in _CHECKED else ()
 
 
 def find(name: str, data: Mapping[str, str]) -> Iterator[FieldError]:
@@ -89,12 +57,13 @@ def find(name: str, data: Mapping[str, str]) -> Iterator[FieldError]:
     if name == "config-domain":
         yield from _check_domains(Node(dict(data), "data"))
         return
-    known = _KEYS.get(name, ())
+    known = _list_known(name)
     is_deployment = name == deployment_config.NAME
     node = Node(deployment_config.normalize(data) if is_deployment else dict(data), "data")
     for key, value in node.data.items():
         if key not in known:
-            if closest := spelling.suggest(key, known):
+            closest = spelling.suggest(key, known)
+            if closest and not upstream.is_declared_setting(name, key):
                 yield node.refuse(key, "the key is ignored", f"did you mean {closest}?")
         elif name == serving_config.FEATURES:
             values = _SECURE_DEFAULTS_VALUES if key == "secure-pod-defaults" else _FLAG_VALUES

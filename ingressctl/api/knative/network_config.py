@@ -37,7 +37,7 @@ _BOOLEANS = (
     "enable-mesh-pod-addressability",
     "internal-encryption",
 )
-_LEGACY_KEYS = {
+LEGACY_KEYS = {
     "autoTLS": "external-domain-tls",
     "auto-tls": "external-domain-tls",
     "autocreateClusterDomainClaims": "autocreate-cluster-domain-claims",
@@ -50,16 +50,6 @@ _LEGACY_KEYS = {
     "tagTemplate": "tag-template",
 }
 """Current keys by legacy key. Of two legacy keys, the later one takes precedence."""
-
-KEYS = (
-    *_CHOICES,
-    *_BOOLEANS,
-    *dict.fromkeys(_LEGACY_KEYS.values()),
-    *_LEGACY_KEYS,
-    "mesh-compatibility-mode",
-    "namespace-wildcard-cert-selector",
-)
-"""The keys that Knative reads."""
 
 Pairs = tuple[tuple[str, str], ...]
 
@@ -186,7 +176,7 @@ def validate_network(data: Mapping[str, str]) -> None:
 
 
 def _rename_legacy_keys(data: Mapping[str, str]) -> dict[str, str]:
-    renamed = {key: data[old] for old, key in _LEGACY_KEYS.items() if data.get(old)}
+    renamed = {key: data[old] for old, key in LEGACY_KEYS.items() if data.get(old)}
     return {**renamed, **{key: text for key, text in data.items() if text or key not in renamed}}
 
 

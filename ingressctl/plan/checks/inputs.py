@@ -54,7 +54,7 @@ def check_objects(objects: Iterable[Raw]) -> Iterator[Finding]:
         if source and source.checks.of_manifest:
             yield from source.checks.of_manifest(obj)
         if not obj["metadata"].get("ownerReferences"):  # or else a controller generated it
-            yield from _check_fields(obj, knative_fields.FIELD_TREES.get(ref.group_kind))
+            yield from _check_fields(obj, knative_fields.get_tree(ref.group_kind))
             if ref.group in _ROUTING_GROUPS:
                 yield from _check_routing_object(obj, ref)
             yield from _check_variables(obj, ref)

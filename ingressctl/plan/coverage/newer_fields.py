@@ -15,7 +15,7 @@ def list_changed(before: Raw | None, after: Raw | None) -> list[str]:
     if after is None:
         return []
     group, kind = kind_of(after)
-    tree = knative_fields.FIELD_TREES.get((group, kind))
+    tree = knative_fields.get_tree((group, kind))
     if group == "serving.kserve.io":
         tree = kserve_fields.get_tree(kind)
     if tree is None:

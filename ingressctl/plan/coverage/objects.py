@@ -5,6 +5,7 @@ from dataclasses import dataclass
 from functools import cached_property
 
 from ingressctl.api.formats.mappings import get_list, get_mapping, get_text
+from ingressctl.api.knative import releases as knative_releases
 from ingressctl.api.kserve.config import configmaps
 from ingressctl.api.kserve.inferenceservices import SUSPEND
 from ingressctl.api.records import Record
@@ -75,6 +76,10 @@ CONTROLLER_SETTINGS = Cause(
 UNKNOWN_RELEASE = Cause(
     "it installs KServe {details}, which this release of ingressctl does not know",
     "upgrade ingressctl, or read KServe's release notes and accept the change",
+)
+UNKNOWN_KNATIVE = Cause(
+    "it installs Knative Serving {details}, which this release of ingressctl does not know",
+    "upgrade ingressctl, or read Knative's release notes and accept the change",
 )
 MESH_MEMBERSHIP = Cause(
     "it changes how pods join the mesh, and with that whether {details} is enforced",
@@ -155,6 +160,8 @@ class Accounting:
         # These have their own test of whether a model is affected.
         if names := controllers.list_routing_changes(change.before or obj, obj):
             yield Gap(change.ref, CONTROLLER_SETTINGS, origins, tuple(names))
+        if release := knative_releases.find_unknown_upgrade(change.before or obj, obj):
+            yield Gap(change.ref, UNKNOWN_KNATIVE, origins, (release,))
         if names := self._list_proxied_models(change):
             yield Gap(change.ref, PROXY_TABLE, origins, tuple(names))
         for policy in self._list_reselecting(change):

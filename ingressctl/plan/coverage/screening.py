@@ -11,6 +11,7 @@ from functools import lru_cache
 
 from ingressctl.api.formats.mappings import get_mapping, get_text
 from ingressctl.api.formats.messages.spelling import build_word_pattern
+from ingressctl.api.knative import releases as knative_releases
 from ingressctl.api.refs import Raw, ref_of
 from ingressctl.plan.coverage import field_rules, leaves, relations
 from ingressctl.plan.installation import controllers
@@ -49,7 +50,8 @@ def is_inert(before: Raw | None, after: Raw | None) -> bool:
         return False
     # An edit of a workload is inert if all of its changed fields are.
     rules = field_rules.RULES.get(ref.group_kind)
-    if rules is None or controllers.list_routing_changes(before, after):
+    is_upgrade = knative_releases.is_upgrade(before, after)
+    if rules is None or is_upgrade or controllers.list_routing_changes(before, after):
         return False
     changed = leaves.list_changed(before, after)
     return all(field_rules.classify(leaf, rules) == "inert" for leaf in changed)

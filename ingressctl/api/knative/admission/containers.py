@@ -4,20 +4,15 @@ import re
 from collections.abc import Iterator, Sequence
 
 from ingressctl.api.formats import quantities
+from ingressctl.api.knative import upstream
 from ingressctl.api.knative.admission import fields, probes
 from ingressctl.api.knative.admission.fields import Node
 from ingressctl.api.knative.serving_config import Features
 from ingressctl.api.refusals import FieldError
 
-_FIELDS = frozenset(
-    "args command env envFrom image imagePullPolicy name ports resources securityContext "
-    "terminationMessagePath terminationMessagePolicy volumeMounts workingDir".split()
-).union(probes.PROBES)
-_SECURITY_FIELDS = frozenset(
-    "allowPrivilegeEscalation capabilities readOnlyRootFilesystem runAsGroup runAsNonRoot "
-    "runAsUser seccompProfile".split()
-)
+_PATH = "Revision.spec.containers"
 _INIT_FLAG = "kubernetes.podspec-init-containers"
+_PROBING_FLAG = "multi-container-probing"
 _CAPABILITIES_FLAG = "kubernetes.containerspec-addcapabilities"
 _ENV_GATES = dict.fromkeys(("fieldRef", "resourceFieldRef"), "kubernetes.podspec-fieldref")
 _RESERVED_ENV = frozenset({"K_SERVICE", "K_CONFIGURATION", "K_REVISION"})
@@ -54,6 +49,20 @@ def validate(pod: Node, features: Features) -> Iterator[FieldError]:
         yield from _validate_common(container, features)
 
 
+def validate_startup_probes(pod: Node, features: Features) -> Iterator[FieldError]:
+    """Validate the startup probes, which follow the rules of liveness probes."""
+    containers = pod.list_children("containers")
+    for container in (item for item in containers if item.has("startupProbe")):
+        probe, ports = container.get_child("startupProbe"), container.list_children("ports")
+        if len(containers) == 1 or ports:
+            port_name = ports[0].get_text("name") if ports else ""
+            yield from probes.validate_handler(probe, port_name or "http")
+        elif features.is_enabled(_PROBING_FLAG):
+            yield from probes.validate_handler(probe, None)
+        else:
+            yield container.refuse_field("startupProbe", fields.suggest_flag(_PROBING_FLAG))
+
+
 def _validate_names(containers: Sequence[Node]) -> Iterator[FieldError]:
     seen: set[str] = set()
     for container in containers:
@@ -87,15 +96,15 @@ def _validate_serving(container: Node) -> Iterator[FieldError]:
 
 
 def _validate_sidecar(container: Node, features: Features) -> Iterator[FieldError]:
-    if features.is_enabled("multi-container-probing"):
+    if features.is_enabled(_PROBING_FLAG):
         yield from probes.validate(container, port_name=None)
         return
     for key in filter(container.has, ("livenessProbe", "readinessProbe")):
-        yield container.refuse_field(key, fields.suggest_flag("multi-container-probing"))
+        yield container.refuse_field(key, fields.suggest_flag(_PROBING_FLAG))
 
 
 def _validate_common(container: Node, features: Features) -> Iterator[FieldError]:
-    yield from fields.check_fields(container, _FIELDS)
+    yield from fields.check_fields(container, upstream.list_fields(_PATH))
     yield from fields.require(container, "image")
     image = container.get_text("image")
     if image and not (image.startswith(_PLACEHOLDER_IMAGE) or _IMAGE.fullmatch(image)):
@@ -112,7 +121,7 @@ def _validate_common(container: Node, features: Features) -> Iterator[FieldError
 
 
 def _validate_port(port: Node) -> Iterator[FieldError]:
-    yield from fields.check_fields(port, ("containerPort", "name", "protocol"))
+    yield from fields.check_fields(port, upstream.list_fields(f"{_PATH}.ports"))
     yield from fields.check_range(port, "containerPort", 0, _MAX_PORT)
     if port.get_number("containerPort") in _RESERVED_PORTS:
         yield port.refuse_value("containerPort", "use another port; the queue-proxy needs this one")
@@ -129,12 +138,12 @@ def _validate_resources(resources: Node) -> Iterator[FieldError]:
 
 def _validate_environment(container: Node, features: Features) -> Iterator[FieldError]:
     for variable in container.list_children("env"):
-        yield from fields.check_fields(variable, ("name", "value", "valueFrom"))
+        yield from fields.check_fields(variable, upstream.list_fields(f"{_PATH}.env"))
         yield from fields.require(variable, "name")
         if variable.get_text("name") in _RESERVED_ENV:
             yield _refuse_variable(variable, "remove it; Knative sets it")
         source = variable.get_child("valueFrom")
-        yield from fields.check_fields(source, ("configMapKeyRef", "secretKeyRef", *_ENV_GATES))
+        yield from fields.check_fields(source, upstream.list_fields(f"{_PATH}.env.valueFrom"))
         yield from fields.check_gates(source, _ENV_GATES, features)
     for source in container.list_children("envFrom"):
         yield from fields.require_one_of(source, "configMapRef", "secretRef")
@@ -146,7 +155,10 @@ def _refuse_variable(variable: Node, remedy: str) -> FieldError:
 
 
 def _validate_security_context(context: Node, features: Features) -> Iterator[FieldError]:
-    yield from fields.check_fields(context, _SECURITY_FIELDS)
+    # `privileged` may only be false, which counts as unset.
+    yield from fields.check_fields(
+        context, upstream.list_fields(f"{_PATH}.securityContext") - {"privileged"}
+    )
     yield from fields.check_range(context, "runAsUser", 0)
     yield from fields.check_range(context, "runAsGroup", 0)
     capabilities = context.get_child("capabilities")

@@ -13,6 +13,7 @@ from ingressctl.api.records import Record
 from ingressctl.api.refusals import FieldError
 
 MAX_INT32 = 2**31 - 1
+UNKNOWN_FIELD_REMEDY = "remove it; Knative does not allow it"
 
 _TYPE_NAMES = {
     dict: "a mapping",
@@ -161,10 +162,8 @@ def check_fields(
     """Refuse every other field that has a value. `synonyms` maps other APIs' names to these."""
     for key in node.data:
         if key not in allowed and _is_set(node, key):
-            closest = (synonyms or {}).get(key) or spelling.suggest(str(key), allowed)
-            remedy = (
-                f"did you mean {closest}?" if closest else "remove it; Knative does not allow it"
-            )
+            closest = (synonyms or {}).get(key) or spelling.suggest(str(key), sorted(allowed))
+            remedy = f"did you mean {closest}?" if closest else UNKNOWN_FIELD_REMEDY
             yield node.refuse_field(str(key), remedy)
 
 

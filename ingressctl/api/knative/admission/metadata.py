@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from ingressctl.api import dns
 from ingressctl.api.formats import quantities
 from ingressctl.api.formats.go import go_values
-from ingressctl.api.knative import autoscaling, autoscaling_hints, keys
+from ingressctl.api.knative import autoscaling, autoscaling_hints, keys, upstream
 from ingressctl.api.knative.admission.fields import Node, format_absence
 from ingressctl.api.knative.autoscaler_config import AutoscalerConfig
 from ingressctl.api.refusals import FieldError
@@ -18,11 +18,7 @@ _LABEL_RULE = (
     f"regex used for validation is '{_LABEL_PATTERN}')"
 )
 LABEL_REMEDY = "use at most 63 lower case letters, digits and hyphens, starting with a letter"
-_NETWORKING_ANNOTATIONS = frozenset(
-    f"networking.knative.dev/{name}"
-    for name in "certificate-class certificate.class disable-auto-tls disable-external-domain-tls "
-    "disableAutoTLS http-protocol httpOption ingress-class ingress.class".split()
-)
+_NETWORKING = "networking.knative.dev"
 _SIDECAR = "queue.sidecar.serving.knative.dev"
 _SIDECAR_QUANTITIES = tuple(
     f"{_SIDECAR}/{resource}-resource-{side}"
@@ -110,8 +106,8 @@ def validate_autoscaling_annotations(meta: Node, config: AutoscalerConfig) -> It
 
 def validate_networking_annotations(meta: Node) -> Iterator[FieldError]:
     """Refuse the networking annotations that Knative does not define."""
-    for key in meta.get_strings("annotations"):
-        if key.startswith("networking.knative.dev") and key not in _NETWORKING_ANNOTATIONS:
+    for key in (key for key in meta.get_strings("annotations") if key.startswith(_NETWORKING)):
+        if key.removeprefix(f"{_NETWORKING}/") not in upstream.list_annotations(_NETWORKING):
             yield _refuse_annotation(meta, key, "remove it; visibility is a label of the Service")
 
 

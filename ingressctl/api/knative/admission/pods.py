@@ -3,6 +3,7 @@
 from collections.abc import Iterator
 
 from ingressctl.api import dns
+from ingressctl.api.knative import upstream
 from ingressctl.api.knative.admission import containers, fields, volumes
 from ingressctl.api.knative.admission.fields import Node
 from ingressctl.api.knative.serving_config import DEFAULTS, Defaults, Features
@@ -14,11 +15,6 @@ _GATES = {
     "priorityClassName runtimeClassName schedulerName shareProcessNamespace tolerations "
     "topologySpreadConstraints".split()
 }
-_FIELDS = frozenset(
-    "automountServiceAccountToken containerConcurrency containers enableServiceLinks "
-    "idleTimeoutSeconds imagePullSecrets initContainers responseStartTimeoutSeconds "
-    "securityContext serviceAccountName timeoutSeconds volumes".split()
-).union(_GATES)
 _SUBDOMAIN_RULE = (
     "a lowercase RFC 1123 subdomain must consist of lower case alphanumeric characters, '-' or "
     "'.', and must start and end with an alphanumeric character (e.g. 'example.com', regex used "
@@ -34,7 +30,7 @@ _STANDARD_PROFILES = tuple(
 
 def validate(spec: Node, defaults: Defaults, features: Features) -> Iterator[FieldError]:
     """Validate a revision spec."""
-    yield from fields.check_fields(spec, _FIELDS)
+    yield from fields.check_fields(spec, upstream.list_fields("Revision.spec"))
     yield from fields.check_gates(spec, _GATES, features)
     yield from containers.validate(spec, features)
     yield from volumes.validate(spec, features)

@@ -5,22 +5,15 @@ A readiness probe without periodSeconds is Knative's own: the queue-proxy repeat
 
 from collections.abc import Iterator
 
+from ingressctl.api.knative import upstream
 from ingressctl.api.knative.admission import fields
 from ingressctl.api.knative.admission.fields import Node
 from ingressctl.api.refusals import FieldError
 
 PROBES = ("livenessProbe", "readinessProbe", "startupProbe")
 
-_HANDLERS = {
-    "httpGet": ("host", "httpHeaders", "path", "port", "scheme"),
-    "tcpSocket": ("host", "port"),
-    "exec": ("command",),
-    "grpc": ("port", "service"),
-}
-_FIELDS = frozenset(
-    "failureThreshold initialDelaySeconds periodSeconds successThreshold "
-    "terminationGracePeriodSeconds timeoutSeconds".split()
-).union(_HANDLERS)
+_PATH = "Revision.spec.containers.livenessProbe"
+_HANDLERS = ("httpGet", "tcpSocket", "exec", "grpc")
 _PERIODIC_DEFAULTS = {"failureThreshold": 3, "timeoutSeconds": 1}
 
 
@@ -43,17 +36,20 @@ def default(container: Node, *, is_serving: bool) -> None:
 def validate(container: Node, *, port_name: str | None) -> Iterator[FieldError]:
     """Validate the liveness and readiness probes. `port_name` is None for a sidecar."""
     if container.has("livenessProbe"):
-        yield from _validate_handler(container.get_child("livenessProbe"), port_name)
+        yield from validate_handler(container.get_child("livenessProbe"), port_name)
     if container.has("readinessProbe"):
-        yield from _validate_handler(container.get_child("readinessProbe"), port_name)
+        yield from validate_handler(container.get_child("readinessProbe"), port_name)
         yield from _validate_timing(container.get_child("readinessProbe"))
 
 
-def _validate_handler(probe: Node, port_name: str | None) -> Iterator[FieldError]:
-    yield from fields.check_fields(probe, _FIELDS)
+def validate_handler(probe: Node, port_name: str | None) -> Iterator[FieldError]:
+    """Validate the fields and the handler of a probe. `port_name` is None for a sidecar."""
+    # The API server prunes that field before the webhook can refuse it.
+    allowed = upstream.list_fields(_PATH) | {"terminationGracePeriodSeconds"}
+    yield from fields.check_fields(probe, allowed)
     yield from fields.require_one_of(probe, *_HANDLERS)
-    for key, allowed in _HANDLERS.items():
-        yield from fields.check_fields(probe.get_child(key), allowed)
+    for key in _HANDLERS:
+        yield from fields.check_fields(probe.get_child(key), upstream.list_fields(f"{_PATH}.{key}"))
     for handler in map(probe.get_child, filter(probe.has, ("httpGet", "tcpSocket"))):
         port = handler.data.get("port")
         if port_name is None and not port:

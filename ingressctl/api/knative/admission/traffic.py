@@ -4,12 +4,12 @@ import re
 from collections import Counter
 from collections.abc import Iterator
 
+from ingressctl.api.knative import upstream
 from ingressctl.api.knative.admission import fields, metadata
 from ingressctl.api.knative.admission.fields import Node
 from ingressctl.api.refusals import FieldError
 from ingressctl.api.traffic import FULL_PERCENT
 
-_FIELDS = ("configurationName", "latestRevision", "percent", "revisionName", "tag")
 _SYNONYMS = {
     **dict.fromkeys(("weight", "trafficPercent", "canaryTrafficPercent"), "percent"),
     "latest": "latestRevision",
@@ -22,8 +22,9 @@ def validate(spec: Node, *, is_service: bool) -> Iterator[FieldError]:
     """Validate the targets. Those of a Service implicitly refer to its Configuration."""
     targets = spec.list_children("traffic")
     tags = Counter(target.get_text("tag") for target in targets)
+    allowed = upstream.list_fields("Route.spec.traffic") - {"url"}  # only the status has it
     for target in targets:
-        yield from fields.check_fields(target, _FIELDS, _SYNONYMS)
+        yield from fields.check_fields(target, allowed, _SYNONYMS)
         yield from fields.check_range(target, "percent", 0, FULL_PERCENT)
         yield from _validate_latest(target)
         yield from _validate_reference(target, is_service=is_service)

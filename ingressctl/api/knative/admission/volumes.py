@@ -5,6 +5,7 @@ from collections.abc import Iterator, Mapping
 
 from ingressctl.api import dns
 from ingressctl.api.formats import quantities
+from ingressctl.api.knative import upstream
 from ingressctl.api.knative.admission import fields
 from ingressctl.api.knative.admission.fields import Node
 from ingressctl.api.knative.serving_config import Features
@@ -29,7 +30,6 @@ _PROJECTIONS = {
 """The sources of a projected volume, each with its required field."""
 _WRITE_FLAG = "kubernetes.podspec-persistent-volume-write"
 _PROPAGATION_FLAG = "kubernetes.podspec-volumes-mount-propagation"
-_MOUNT_FIELDS = ("mountPath", "mountPropagation", "name", "readOnly", "subPath")
 _RESERVED_PATHS = frozenset({"/", "/dev", "/dev/log"})
 
 
@@ -125,7 +125,9 @@ def _validate_mounts(
 ) -> Iterator[FieldError]:
     seen: set[str] = set()
     for mount in container.list_children("volumeMounts"):
-        yield from fields.check_fields(mount, _MOUNT_FIELDS)
+        yield from fields.check_fields(
+            mount, upstream.list_fields("Revision.spec.containers.volumeMounts")
+        )
         yield from _validate_mount_path(mount, seen)
         yield from _validate_access(mount, volumes.get(mount.get_text("name")))
         yield from fields.check_choice(mount, "mountPropagation", "None", "HostToContainer")

@@ -7,10 +7,11 @@ from collections.abc import Iterator
 
 from ingressctl.api.admission import Admitted
 from ingressctl.api.formats.mappings import get_mapping
-from ingressctl.api.knative import autoscaler_config, serving_config
-from ingressctl.api.knative.admission import defaulting, users, validation, warnings
-from ingressctl.api.knative.admission.fields import MAX_INT32, WrongTypeError
+from ingressctl.api.knative import autoscaler_config, releases, serving_config
+from ingressctl.api.knative.admission import defaulting, later_rules, users, validation, warnings
+from ingressctl.api.knative.admission.fields import MAX_INT32, UNKNOWN_FIELD_REMEDY, WrongTypeError
 from ingressctl.api.knative.autoscaler_config import AutoscalerConfig
+from ingressctl.api.knative.releases import Version
 from ingressctl.api.knative.serving_config import Features
 from ingressctl.api.kserve.config.configmaps import ConfigError
 from ingressctl.api.records import replace
@@ -20,6 +21,7 @@ from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Snapshot
 from ingressctl.core.source.checks import CheckContext, get_spec
 from ingressctl.sources.knative.checks import config_maps, examples
+from ingressctl.sources.knative.common import running_release
 
 KINDS = tuple(("serving.knative.dev", kind) for kind in validation.KINDS)
 
@@ -33,12 +35,13 @@ def admit(obj: Raw, *, old: Raw | None, snapshot: Snapshot, settings: Settings) 
     """Default and validate a manifest. Return None if a ConfigMap is invalid."""
     if controller_of(obj) or _is_stored(obj, old):
         return Admitted(obj, ())
+    version = running_release.find(snapshot, settings)
     try:
-        config = _load_config(snapshot, settings)
+        config = _load_config(snapshot, settings, version)
     except ConfigError:
         return None
     try:
-        return _admit(obj if old is None else users.carry_over(obj, old), old, config)
+        return _admit(obj if old is None else users.carry_over(obj, old), old, config, version)
     except WrongTypeError as error:
         return Admitted(obj, (error.refusal,))
 
@@ -49,6 +52,7 @@ def check_config_maps(context: CheckContext) -> Iterator[Finding]:
         if obj := config_maps.find(name, context.snapshot, context.settings):
             yield from config_maps.check(obj)
     yield from examples.check(context)
+    yield from config_maps.check_later_flags(context.snapshot, context.settings)
     if context.settings.replaces_serving:
         yield from config_maps.check_unimplemented(context.snapshot, context.settings)
 
@@ -82,7 +86,9 @@ def _check_limits(ref: Ref, spec: Raw) -> Iterator[Finding]:
             yield replace(finding, is_minor=True)
 
 
-def _admit(obj: Raw, old: Raw | None, config: validation.Config) -> Admitted:
+def _admit(
+    obj: Raw, old: Raw | None, config: validation.Config, version: Version | None
+) -> Admitted:
     defaulted = old if old and uid_of(old) else None  # a version from a file has no defaults yet
     stored = defaulting.default(
         validation.restore_template(obj, defaulted, config),
@@ -103,6 +109,15 @@ def _admit(obj: Raw, old: Raw | None, config: validation.Config) -> Admitted:
     ]
     if config.autoscaler is UNKNOWN_AUTOSCALER and not refusals:
         mistakes += warnings.find_default_violations(stored)
+    if version and version[:2] > releases.NEWEST[:2]:
+        # An unknown release may allow more fields.
+        mistakes += (item for item in refusals if item.remedy == UNKNOWN_FIELD_REMEDY)
+        refusals = tuple(item for item in refusals if item.remedy != UNKNOWN_FIELD_REMEDY)
+    for violation in later_rules.find(stored, config.features):
+        if violation.is_refused_by(version):
+            refusals += (violation.refusal,)
+        else:
+            mistakes.append(violation.to_warning())
     return Admitted(stored, refusals, tuple(mistakes), warnings.CODE)
 
 
@@ -114,12 +129,15 @@ def _is_stored(obj: Raw, old: Raw | None) -> bool:
     return is_unchanged and bool(uid_of(obj) or obj.get("status"))
 
 
-def _load_config(snapshot: Snapshot, settings: Settings) -> validation.Config:
+def _load_config(
+    snapshot: Snapshot, settings: Settings, version: Version | None
+) -> validation.Config:
+    features = config_maps.read_data(serving_config.FEATURES, snapshot, settings)
     defaults = config_maps.read_data(serving_config.DEFAULTS, snapshot, settings)
     autoscaler = config_maps.read_data(autoscaler_config.NAME, snapshot, settings)
     return validation.Config(
         UNKNOWN_DEFAULTS if defaults is None else serving_config.parse_defaults(defaults),
-        Features(config_maps.read_data(serving_config.FEATURES, snapshot, settings)),
+        Features(features and running_release.drop_later_flags(features, version)),
         UNKNOWN_AUTOSCALER if autoscaler is None else autoscaler_config.parse(autoscaler),
         settings.cluster_domain,
     )

@@ -9,7 +9,14 @@ from functools import partial
 
 from ingressctl.api.admission import Admitted, FieldError
 from ingressctl.api.knative import autoscaler_config, autoscaling_admission, serving_config
-from ingressctl.api.knative.admission import defaulting, networking, users, validation, warnings
+from ingressctl.api.knative.admission import (
+    defaulting,
+    later_rules,
+    networking,
+    users,
+    validation,
+    warnings,
+)
 from ingressctl.api.knative.admission.fields import Node, WrongTypeError
 from ingressctl.api.kserve.config.configmaps import ConfigError
 from ingressctl.api.records import Record
@@ -47,8 +54,10 @@ def _review_public(obj: Raw, old: Raw | None, config: validation.Config) -> Admi
     refusals = validation.validate(stored, old=old, config=config)
     if controller_of(obj):
         return Admitted(stored, refusals)  # no user would see a warning
+    # These are only warnings, so that an object that an earlier release admitted stays editable.
+    later = (violation.to_warning() for violation in later_rules.find(stored, config.features))
     insecure = warnings.find_insecure_defaults(stored, config.features)
-    return Admitted(stored, refusals, (*warnings.find_mistakes(stored), *insecure))
+    return Admitted(stored, refusals, (*warnings.find_mistakes(stored), *later, *insecure))
 
 
 def _review_pod_autoscaler(obj: Raw, _: Raw | None, config: validation.Config) -> Admitted:

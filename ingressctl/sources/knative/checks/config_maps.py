@@ -9,6 +9,7 @@ from ingressctl.api.knative import (
     gc_config,
     network_config,
     observability_config,
+    releases,
     serving_config,
 )
 from ingressctl.api.knative.admission import warnings
@@ -20,6 +21,7 @@ from ingressctl.core.results.outcome import Finding
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Snapshot
 from ingressctl.finding_codes import codes
+from ingressctl.sources.knative.common import running_release
 
 VALIDATORS: Mapping[str, Callable[[Mapping[str, str]], object]] = {
     serving_config.DEFAULTS: serving_config.parse_defaults,
@@ -86,6 +88,24 @@ def check_unimplemented(snapshot: Snapshot, settings: Settings) -> Iterator[Find
             path=f"data.{key}",
             text=f"ingressctl ignores {key}, and requests no wildcard certificates",
             remedy="remove the key; a host that no existing certificate covers gets its own",
+        )
+
+
+def check_later_flags(snapshot: Snapshot, settings: Settings) -> Iterator[Finding]:
+    """Report the feature flags that are turned on, but that the running Knative does not have."""
+    obj = find(serving_config.FEATURES, snapshot, settings)
+    version = running_release.find(snapshot, settings)
+    if obj is None or version is None:
+        return
+    data = obj.get("data") or {}
+    ignored = data.keys() - running_release.drop_later_flags(data, version).keys()
+    for key in filter(serving_config.Features(data).is_allowed, sorted(ignored)):
+        yield Finding.of(
+            warnings.CODE,
+            ref_of(obj),
+            path=f"data.{key}",
+            text=f"Knative {releases.format_version(version)} does not have the flag {key}",
+            remedy="upgrade Knative, or remove the key",
         )
 
 

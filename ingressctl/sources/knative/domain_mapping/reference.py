@@ -9,6 +9,7 @@ from ingressctl.core import naming, waits
 from ingressctl.core.kinds import KNATIVE_ROUTE, KNATIVE_SERVICE, SERVICE
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.status import route_status
+from ingressctl.sources.knative.common import running_release
 from ingressctl.sources.knative.common.reconciliation import read_config_map
 
 _URL = re.compile(r"(?:[^:/]+://)?(?P<host>[^/?#]*)(?P<path>[^?#]*)")
@@ -57,7 +58,9 @@ def is_direct(mapping: Raw, reader: Reader) -> bool:
     """Return whether a DomainMapping copies its target's paths instead of rewriting the Host."""
     if get_target(mapping).group_kind not in (KNATIVE_SERVICE, KNATIVE_ROUTE):
         return False
-    features = serving_config.Features(read_config_map(serving_config.FEATURES, reader))
+    data = read_config_map(serving_config.FEATURES, reader)
+    version = running_release.find(reader, reader.settings)
+    features = serving_config.Features(running_release.drop_later_flags(data, version))
     return features.is_enabled("domainmapping-direct-route-traffic")
 
 

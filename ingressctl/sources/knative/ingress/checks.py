@@ -5,32 +5,19 @@ from collections.abc import Iterator
 from ingressctl.api.formats.messages import spelling
 from ingressctl.api.knative import ingresses
 from ingressctl.api.refs import Raw, controller_of, format_annotation_path
-from ingressctl.api.schemas import unknown_fields
-from ingressctl.api.schemas.unknown_fields import FieldTree, build_tree
+from ingressctl.api.schemas import knative_fields
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.source import field_findings
 from ingressctl.core.source.checks import CheckContext
 from ingressctl.extensions.kingress import adapter_registry
 from ingressctl.finding_codes import codes
 
-_PATH = build_tree(
-    "appendHeaders path rewriteHost",
-    headers=FieldTree(frozenset(), {}, each=build_tree("exact")),
-    splits=build_tree("appendHeaders percent serviceName serviceNamespace servicePort"),
-)
-_FIELDS = unknown_fields.build_object_tree(
-    build_tree(
-        "httpOption",
-        rules=build_tree("hosts visibility", http=build_tree("", paths=_PATH)),
-        tls=build_tree("hosts secretName secretNamespace"),
-    )
-)
 _GENERATED_CLASS = "ingress-class in config-network, or the annotation of its Knative Service,"
 
 
 def check_fields(obj: Raw) -> Iterator[Finding]:
     """Report unknown fields. A misspelled `visibility` would make a private host public."""
-    return field_findings.report(obj, _FIELDS, "KIngress")
+    return field_findings.report(obj, knative_fields.build_tree("Ingress"), "KIngress")
 
 
 def check_classes(context: CheckContext) -> Iterator[Finding]:

@@ -34,7 +34,7 @@ from ingressctl.extensions.kingress import adapter_registry, classes
 from ingressctl.extensions.kingress.adapter import Adapter, Translation, TranslationError
 from ingressctl.extensions.serving import resources
 from ingressctl.extensions.serving.resources import KINGRESS, REVISION, ROUTE, SERVICE
-from ingressctl.sources.knative.common import private_rules
+from ingressctl.sources.knative.common import private_rules, running_release
 from ingressctl.sources.knative.common.resolution import TrafficTarget
 from ingressctl.sources.knative.domain_mapping import claims, reference
 from ingressctl.sources.knative.prediction import traffic
@@ -156,7 +156,8 @@ def _predict_mapping(mapping: Raw, reader: Reader) -> Prediction:
         "metadata": {"name": target.name, "namespace": target.namespace},
         "status": {"address": {"url": address.get("url") or f"http://{host}"}},
     }
-    inputs: list[Raw] = [claim, addressable]
+    controller = reader.get(running_release.get_controller_ref(reader.settings))
+    inputs: list[Raw] = [claim, addressable, *filter(None, [controller])]
     copied = Prediction()
     if reference.is_direct(mapping, reader):
         source = reader.get(target._replace(kind=resources.KSERVICE.kind)) or reader.get(target)

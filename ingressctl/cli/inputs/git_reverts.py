@@ -29,16 +29,17 @@ def find(
     edited = {item.ref for item in overlaid.inputs if _does_revert_matter(item, reader)}
     edited = edited or _list_edited_settings(overlaid, reader)
     refs = ((item, ref_of(item.obj)) for item in (current if edited else ()))
-    wanted = {_identify(item): ref for item, ref in refs if ref in edited}
+    wanted = {_identify(item, reader): ref for item, ref in refs if ref in edited}
     pending = set(wanted)
     for documents in earlier if pending else ():
-        pending.difference_update(map(_identify, documents))
+        versions = (item for item in documents if ref_of(item.obj) in edited)
+        pending.difference_update(_identify(item, reader) for item in versions)
         if not pending:
             break
     return frozenset(ref for version, ref in wanted.items() if version not in pending)
 
 
-def _identify(item: Document) -> tuple[object, ...]:
+def _identify(item: Document, reader: Reader) -> tuple[object, ...]:
     """Identify a version of a service in its environment, since another may have had it first."""
     if kind_of(item.obj) == CONFIG_MAP:
         return ref_of(item.obj), item.location, item.cluster, repr(item.obj.get("data"))
@@ -46,7 +47,7 @@ def _identify(item: Document) -> tuple[object, ...]:
     identify = source and source.admission.identify_spec
     if not identify or admission_review.check_limits(item.obj):
         return ()
-    return ref_of(item.obj), item.location, item.cluster, identify(item.obj)
+    return ref_of(item.obj), item.location, item.cluster, identify(item.obj, reader)
 
 
 def _list_edited_settings(overlaid: Overlay, reader: Reader) -> set[Ref]:

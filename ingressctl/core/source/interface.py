@@ -150,7 +150,7 @@ class Admission(Record, kw_only=True):
     """Finds the harms of an edit, given the new and the stored version, and a reader for each."""
     is_return: Callable[[Raw, Raw, Reader], bool] | None = None
     """Returns whether the new version restores one that the stored object has recently served."""
-    identify_spec: Callable[[Raw], str] | None = None
+    identify_spec: Callable[[Raw, Reader], str] | None = None
     """Returns a value that two versions share if an edit to one is also a return to the other."""
     hold_traffic: Callable[[Raw, Raw, Reader], Raw] | None = None
     """Returns the Knative Service to store, given another writer's update and the stored one."""

@@ -68,7 +68,6 @@ if TYPE_CHECKING:
     from ingressctl.sources.kserve.inferencegraph import privacy as graph_privacy
     from ingressctl.sources.kserve.inferencegraph import reconcile as graph_reconcile
     from ingressctl.sources.kserve.inferenceservice import (
-        edit_identity,
         last_applied,
         stock_servers,
     )
@@ -83,7 +82,6 @@ else:
     graph_claims = DeferredModule("ingressctl.sources.kserve.inferencegraph.claims")
     graph_privacy = DeferredModule("ingressctl.sources.kserve.inferencegraph.privacy")
     graph_reconcile = DeferredModule("ingressctl.sources.kserve.inferencegraph.reconcile")
-    edit_identity = DeferredModule("ingressctl.sources.kserve.inferenceservice.edit_identity")
     last_applied = DeferredModule("ingressctl.sources.kserve.inferenceservice.last_applied")
     stock_servers = DeferredModule("ingressctl.sources.kserve.inferenceservice.stock_servers")
     rollout_admission = DeferredModule("ingressctl.sources.kserve.rollouts.pinned_routes.admission")
@@ -275,7 +273,7 @@ INFERENCE_SERVICE = Source(
         check_write=rollouts.check_write,
         find_harms=edit_rules.find_harms,
         is_return=edit_rules.is_return,
-        identify_spec=edit_identity.identify_spec,
+        identify_spec=edit_rules.identify_version,
         hold_traffic=knative_traffic.hold_kserve_update,
         check_configuration=configuration.check_kserve_config,
     ),

@@ -86,6 +86,20 @@ def test_a_version_that_another_environment_had_is_no_revert():
     assert (done.code, done.out.count("[IC7215]")) == (1, 1), done.out
 
 
+def test_an_earlier_spec_with_another_model_is_no_revert():
+    def build(weights, model):
+        ref = {"fieldRef": {"fieldPath": "metadata.annotations['weights']"}}
+        env = [{"name": "WEIGHTS", "valueFrom": ref}]
+        service = build_service(apply_merge_patch(model, {"model": {"env": env}}), PLAN)
+        return apply_merge_patch(service, {"metadata": {"annotations": {"weights": weights}}})
+
+    start(SETUP)
+    merge_all(build("old", GOOD), build("old", BAD))
+    for weights, code in (("old", 0), ("new", 1)):
+        save(build(weights, GOOD))
+        assert run("check").code == code
+
+
 def test_only_the_annotation_passes_a_refused_edit():
     start(SETUP | {"m.yaml": yaml.safe_dump(build_service(GOOD))})
     save(MOVED)

@@ -59,7 +59,7 @@ def find_harms(obj: Raw, old: Raw, reader: Reader, old_reader: Reader) -> tuple[
     """Return the harms of the edit of a service from `old` to `obj`.
 
     Those that its owner has accepted, or that come with a return to a recently served spec, are
-    only for information.
+    only for information. A model bypasses a plan in that way only if it has served itself.
     """
     if kind_of(obj) != inferenceservices.KIND or is_terminating(old):
         return ()
@@ -75,13 +75,15 @@ def find_harms(obj: Raw, old: Raw, reader: Reader, old_reader: Reader) -> tuple[
     consent = edit_identity.identify_edit(obj, old)
     is_allowed = consent in annotations_of(obj).get(ALLOW_EDIT, "").split() or _is_restore(obj, old)
     is_revert = served_specs.is_return(before, after)
+    is_restored = is_revert or served_specs.restores_spec(before, after)
 
     # The webhook only warns of a rising share, while the gate would hold the fix up for it.
     is_gated = after.service.ref in reader.settings.reverted
     defeating = (codes.ABANDONED_REVISION_GAINS_TRAFFIC,) if is_gated else _DEFEATS_A_RETURN
 
     def settle(harm: Harm) -> Harm:
-        if is_revert and harm.finding.code not in defeating:
+        is_excused = is_revert if harm.finding.code == codes.MODEL_BYPASSES_PLAN else is_restored
+        if is_excused and harm.finding.code not in defeating:
             return Harm(harm.finding.lower_if(True))
         if is_allowed and harm.severity is not Severity.WARNING:
             return Harm(harm.finding.lower_if(True))
@@ -93,7 +95,15 @@ def find_harms(obj: Raw, old: Raw, reader: Reader, old_reader: Reader) -> tuple[
 def is_return(obj: Raw, old: Raw, reader: Reader) -> bool:
     """Return whether an edit restores a recently served spec."""
     before, after = _build_versions(obj, old, reader, reader)
-    return bool(before and after and served_specs.is_return(before, after))
+    tests = (served_specs.is_return, served_specs.restores_spec)
+    return bool(before and after and any(test(before, after) for test in tests))
+
+
+def identify_version(obj: Raw, reader: Reader) -> str:
+    """Return a value that two manifests share if they have the same spec and the same models."""
+    scope = scopes.build(obj, reader)
+    models = served_specs.identify_models(scope) if scope and versions.is_valid(scope) else {}
+    return " ".join((edit_identity.identify_spec(obj), *models.values()))
 
 
 def allow_promotion(obj: Raw, old: Raw, reader: Reader) -> Raw:

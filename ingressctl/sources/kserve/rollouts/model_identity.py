@@ -12,7 +12,7 @@ import msgspec
 
 from ingressctl.api.formats.mappings import get_mapping, list_items, omit_keys
 from ingressctl.api.knative import autoscaling
-from ingressctl.api.kserve import inferenceservices
+from ingressctl.api.kserve import inferenceservices, pod_texts
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, uid_of
 from ingressctl.sources.kserve.inferenceservice.errors import ComponentError
@@ -95,6 +95,17 @@ def has_model(revision: Raw, template: Raw) -> bool:
         for obj in promotions.align_formats(revision, template)
     )
     return running == desired and promotions.runs_model(revision, template)  # adds the storage
+
+
+def has_runtime(scope: ServiceScope, template: Raw, canary: str | None = None) -> bool:
+    """Return whether a pod template that KServe has written has what the runtime gives to it."""
+    try:
+        resolved = _resolve_predictor(scope) if canary is None else _resolve_canary(scope, canary)
+        pod = predictor_pod.build_pod(resolved, scope.service, reader=scope.reader)
+    except ComponentError:
+        return True  # the model has no identity either
+    written = resolved.choice.serves.spec.get("containers") if resolved.choice else None
+    return not pod_texts.is_missing_any(written, desired=pod.containers, stored=template)
 
 
 def hash_own_spec(scope: ServiceScope, canary: str) -> str:

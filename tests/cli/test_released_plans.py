@@ -11,12 +11,15 @@ import pytest
 from ingressctl.api.formats.selectors import EVERYTHING
 from ingressctl.api.kserve import rollout_holds, rollouts
 from ingressctl.api.kserve.pins import route_pins
+from ingressctl.api.refs import annotations_of
 from ingressctl.cluster.rollouts import release_hook
+from tests import tiers
 from tests.apiserver.threaded import ThreadedApiServer
 from tests.cli.cli_runner import run
 from tests.cli.rollout_states import ROLLOUTS, load, set_version, write
 from tests.simulator.api import Client
-from tests.simulator.kserve.rollouts import start
+from tests.simulator.comparisons import WRONG
+from tests.simulator.kserve.rollouts import PREDICTOR, start
 from tests.simulator.manifests import SERVICE
 from tests.unit.plan.installation.objects import controller
 
@@ -194,6 +197,40 @@ def test_a_hold_stays_until_the_webhook_for_routes_is_back():
         team.run_until(lambda: team.percent_field is None, "the hold stays")
         team.cluster.run(30)
         assert team.reached == {"v1"}
+
+
+@pytest.mark.parametrize("history", tiers.sample(["ship_good", "start_good", "ship_wrong"]))
+@pytest.mark.parametrize("way", ["command", "command and fix", "main webhooks deleted"])
+def test_a_returning_controller_does_not_fight_knative(history, way):
+    """Only the webhook for pins that are not marked as redundant is left."""
+
+    def keep(route, stored, keep=route_pins.keep):
+        is_called = route_pins.REDUNDANT_ANNOTATION not in annotations_of(route)
+        return keep(route, stored) if is_called else route
+
+    with start() as team:
+        getattr(team, history)()
+        cluster = team.cluster
+        if way == "main webhooks deleted":
+            cluster.crash()
+        else:
+            release(cluster)
+        with mock.patch.object(route_pins, "keep", keep):
+            if way == "command and fix":
+                deploy_fix(team)
+            cluster.start()
+            cluster.run(900)
+            before = len(cluster.api.writes)
+            cluster.run(300)
+            assert cluster.api.writes[before:] == []
+            assert route_pins.is_pinned(cluster.api.objects[PREDICTOR._replace(kind="Route")])
+            served = team.reached
+            assert served == {"fix"} or way != "command and fix"
+            cluster.apply(set_version(team.build(), f"next{WRONG}"))
+            for _ in range(60):
+                cluster.run(2)
+                assert team.reached == served
+            assert team.progress.phase == "RolledBack"
 
 
 def test_a_later_abort_keeps_the_verdict_of_an_earlier_one(tmp_path):

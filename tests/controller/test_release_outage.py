@@ -6,7 +6,7 @@ from ingressctl.api.kserve.pins import route_pins
 from ingressctl.api.refs import owner_of
 from ingressctl.cluster.rollouts import release_hook
 from tests.apiserver import builders
-from tests.controller.pinned_objects import CONFIGURATION, KSERVICE, ROUTE, Cluster
+from tests.controller.pinned_objects import CONFIGURATION, KEPT, KSERVICE, ROUTE, Cluster
 
 pytestmark = pytest.mark.asyncio
 
@@ -58,13 +58,15 @@ async def test_a_canary_in_the_spec_keeps_its_tag_but_not_its_cookie(cluster):
     assert rules == [TAG, {"backendRefs": [STABLE | {"weight": 100}]}]
 
 
-async def test_the_webhooks_and_the_pins_are_removed(cluster):
+async def test_the_pins_and_the_webhooks_for_edits_are_removed(cluster):
     cluster.add_configuration("release", "rollouts")
     cluster.store("Succeeded", predictor=2)
     assert (await cluster.run("release-rollouts")).code == 2
     assert (await cluster.run("release-rollouts", "--outage")).code == 0
-    assert not cluster.is_pinned()
+    for kind in (KSERVICE, ROUTE):
+        assert not route_pins.get_stable(cluster.server.get(kind, "m-predictor"))
     assert not cluster.server.get(CONFIGURATION, "release", "")
+    assert cluster.server.get(CONFIGURATION, KEPT, ""), "a new pin needs it"
 
 
 async def test_a_fix_that_kserve_has_promoted_since_keeps_its_traffic(cluster):

@@ -197,17 +197,14 @@ def test_an_abort_during_an_outage_outlasts_flux_and_the_controllers_return(bed,
 
             shell.run(f"{SCALE}=1")
             poll.until(
-                "the pin", lambda: "RolloutPinLost" in team.kubectl("get events"), seconds=120
-            )
-            team.expect_only("v1")
-            assert rollout_holds.get_percent(team.read(), "predictor") == 0
-            shell.run(INSTALL)
-            poll.until(
                 "the end of the hold",
                 lambda: rollout_holds.get_percent(team.read(), "predictor") is None,
                 seconds=120,
             )
             team.wait_for("RolledBack", 0)
+            team.expect_only("v1")
+            assert "RolloutPinLost" not in team.kubectl("get events")
+            shell.run(INSTALL)
             team.sync()
             team.expect_only("v1")
             team.ship("v3")

@@ -19,7 +19,7 @@ from e2e.knative import client, network_layers
 from e2e.knative.client import NAMESPACE
 from e2e.knative.planned_service import ROUTE, serve_canary, start_canary
 from e2e.terminal import Terminal
-from ingressctl.api.kserve.pins import route_pins
+from ingressctl.api.kserve.pins import rollout_pins, route_pins
 from tests.apiserver import builders
 
 PARTS = (beds.CRDS, beds.CONTROLLERS)
@@ -65,14 +65,14 @@ def run_beside_kserve(shell, service, script):
     return running.result()
 
 
-def check_released(bed, service):
+def check_released(bed, service, *, is_outage=False):
     def is_released():
         route = client.get(bed, ROUTE, service.predictor)
         has_latest = any(item["latestRevision"] for item in route_pins.list_targets(route))
         return has_latest and client.is_ready(route) and not route_pins.get_stable(route)
 
     client.wait_until("KServe's traffic", is_released)
-    assert "route-pins" not in bed.kubectl("get", "mutatingwebhookconfigurations")
+    assert ("route-pins" in bed.kubectl("get", "mutatingwebhookconfigurations")) == is_outage
 
 
 def test_a_pin_at_rest_causes_no_write_and_no_webhook_call(bed, shell, service):
@@ -121,7 +121,7 @@ def check_and_commit(bed, shell, service, version):
 def test_check_passes_fixes_during_an_outage_and_prints_the_patch_for_a_hold(bed, shell, service):
     shell.run(STOP_CONTROLLER)
     run_beside_kserve(shell, service, "ingressctl release-rollouts --outage")
-    check_released(bed, service)
+    check_released(bed, service, is_outage=True)
     service.wait_for_versions("one")
 
     report = check_and_commit(bed, shell, service, "three")
@@ -132,7 +132,17 @@ def test_check_passes_fixes_during_an_outage_and_prints_the_patch_for_a_hold(bed
 
     assert "IC7219" not in check_and_commit(bed, shell, service, "four")
     service.wait_for_versions("four", never="two")
-    shell.run(START_CONTROLLER + INSTALL_ROLLOUTS)
+
+    # The controller returns before the release is upgraded.
+    shell.run(START_CONTROLLER)
+    client.wait_until("the pin", lambda: rollout_pins.get_pinned(service.read(), "predictor"))
+    time.sleep(REST_SECONDS)
+    before = client.get(bed, ROUTE, service.predictor)
+    time.sleep(REST_SECONDS)
+    assert route_pins.is_pinned(before)
+    assert client.get(bed, ROUTE, service.predictor)["metadata"] == before["metadata"]
+    start_canary(service, "five", stable="four")
+    shell.run(INSTALL_ROLLOUTS)
 
 
 def test_an_uninstall_leaves_all_traffic_on_the_last_accepted_model(bed, shell, service):

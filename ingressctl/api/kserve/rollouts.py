@@ -78,6 +78,8 @@ class Pin(msgspec.Struct, frozen=True, omit_defaults=True, rename="camel"):
     """Whether a transformer or explainer has a new model that does not serve yet."""
     previous: str = ""
     """The revision before the last promotion, while its pods run. An abort returns to it."""
+    released: str = ""
+    """The revision whose redundant pin Knative has replaced, because that webhook is missing."""
 
 
 class Observed(msgspec.Struct, frozen=True, omit_defaults=True, rename="camel"):

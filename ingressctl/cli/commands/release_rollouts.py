@@ -103,7 +103,8 @@ def _release(
             _report(releases, printer)
             await _restore_pods(client, flags, selector, kept, printer)
             for configuration in kept:
-                if not configuration.runs_rollouts:
+                # It matches no Route now, and keeps the pins of a controller that returns.
+                if not (configuration.runs_rollouts or flags.outage):
                     await _delete_configuration(client, configuration, printer)
             return releases
 

@@ -119,14 +119,22 @@ def pin(component: Component, traffic: Traffic, record: str | None = None) -> It
     ):
         mark = route_pins.build_mark(traffic.stable)
         yield Patch(ref_of(route), {**mark, "spec": {"traffic": traffic.targets}})
-    else:
-        is_redundant = _is_redundant(component, traffic.stable)
-        copy = rollout_pins.build_copy(traffic.stable, record, is_redundant=is_redundant)
-        yield Patch(ref_of(component.service), copy)
+        if not route_pins.is_released(component.service, route):
+            return
+    is_redundant = _is_redundant(component, traffic.stable)
+    copy = rollout_pins.build_copy(traffic.stable, record, is_redundant=is_redundant)
+    yield Patch(ref_of(component.service), copy)
 
 
 def _is_redundant(component: Component, stable: str) -> bool:
-    """Return whether the traffic that KServe asks for would all go to the stable revision too."""
+    """Return whether the traffic that KServe asks for would all go to the stable revision too.
+
+    The webhook for such pins is missing after an outage. If Knative has replaced one, it gets no
+    such mark again, so that the other webhook keeps it. That webhook restores the revision that the
+    Route names as stable, so the mark stays until that name is right.
+    """
+    if component.pin.released == stable:
+        return route_pins.get_stable(component.routing) != stable
     is_latest = component.is_written and component.latest.name == stable
     return is_latest and get_latest_percent(component.service) == FULL_PERCENT
 
@@ -171,7 +179,7 @@ def remove_hold(obj: Raw, progress: Progress, service: Raw) -> Iterator[Patch]:
 def _is_pin_kept(service: Raw) -> bool:
     """Return whether the webhook keeps a Knative Service's Route pinned.
 
-    It is missing after `release-rollouts --outage`. Knative then replaces the pin before it copies
+    If it was deleted, Knative replaces the pin before it copies
     the Route's status, so the Service never reports other targets than it asks for.
     """
     asks_for_latest, reports_latest = (

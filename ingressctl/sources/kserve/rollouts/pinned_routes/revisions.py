@@ -63,6 +63,7 @@ def observe(scope: ServiceScope, name: str, stored: Pin, now: datetime) -> Compo
         current = replace(current, spec=stored.spec, template=stored.template)
         is_written = is_written and stable.name != created
     latest = _find_latest(scope, service if is_written else {})
+    released = stable.name if route_pins.is_released(service, route) else stored.released
     return Component(
         name=name,
         routing=route,
@@ -73,7 +74,11 @@ def observe(scope: ServiceScope, name: str, stored: Pin, now: datetime) -> Compo
         service=service,
         source=source,
         is_written=is_written,
-        pin=replace(current if is_written else stored, stable=route_pins.get_stable(route)),
+        pin=replace(
+            current if is_written else stored,
+            stable=route_pins.get_stable(route),
+            released=released,
+        ),
     )
 
 

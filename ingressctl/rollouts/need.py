@@ -82,7 +82,21 @@ def _read_canary(split: RolloutCapacity, size: Size, *, is_resting: bool) -> int
     expected = size.wanted + 1 if is_room_short else size.wanted
     if canary.is_fixed or not split.served or canary.desired <= max(canary.floor, expected):
         return 0
-    return _extrapolate(split, canary, split.served, is_resting=is_resting)
+    shown = _extrapolate(split, canary, split.served, is_resting=is_resting)
+    return max(shown, _count_hidden(split, size))
+
+
+def _count_hidden(split: RolloutCapacity, size: Size) -> int:
+    """Estimate a rise that only a canary with a small share shows, or return 0.
+
+    The stable version keeps pods for all traffic, so its autoscaler shows no rise until its own
+    share takes more. A canary that indicates a higher load than that is slow, or has had a burst.
+    """
+    stable, canary, share = split.stable, split.canary, split.served
+    if not split.follows_share or 2 * share >= FULL_PERCENT or stable.desired > size.needed:
+        return 0
+    most = _count_most(stable, FULL_PERCENT - share)
+    return min(_count_most(canary, share), most) if _count_fewest(canary, share) <= most else 0
 
 
 def _read_both(split: RolloutCapacity, size: Size) -> int:

@@ -35,7 +35,9 @@ def wait_for_routes(state: RolloutState, result: ReconcileResult, delay: float) 
         state = replace(state, is_share_final=is_written and not delay)
     is_ready = conditions.get_status(result.status or {}, result.outcome.ready_condition) == "True"
     is_paused = state.progress.serving_since and not state.progress.suspended_since
-    lacks_pods = state.has_shortage or state.is_stop_due  # so the service cannot become Ready
+    size = state.progress.size
+    has_no_pod = size and size.is_stable_stopped and state.progress.held
+    lacks_pods = state.has_shortage or state.is_stop_due or has_no_pod  # so it cannot become Ready
     if state.wait or (is_written and (is_ready or lacks_pods) and (is_paused or not delay)):
         return state
     wait = Wait(Reason.GATEWAY, "the weight to reach the gateway", _keeps_series(state, result))

@@ -3,8 +3,9 @@
 import math
 from dataclasses import dataclass, field
 from random import Random
-from typing import NamedTuple
+from typing import NamedTuple, get_args
 
+from ingressctl.api.kserve.rollouts import Stage
 from tests.simulator.comparisons import COMPARE
 
 SETUPS = ("beside-Knative", "alone-Standard", "alone-Knative", "beside-Knative", "alone-Standard")
@@ -26,6 +27,16 @@ EVENTS = {"load": 5, "bounds": 4, "room": 3, "abort": 1, "revert": 1, "model": 1
 UNSTARTABLE = ("missing", "refused")
 """The download of a `missing` model fails, and a webhook refuses the pods of a `refused` one."""
 EMERGENCIES = {"weight 0": 3, "skip": 3, "promote": 2, "evict": 3, "abort": 2, "uninstall": 1}
+STAGES = [stage for stage in get_args(Stage) if stage != "Bypassed"]
+
+
+class Incident(NamedTuple):
+    """An event that follows the first moment at which the rollout is in a stage."""
+
+    stage: str
+    delay: float
+    kind: str
+    value: object = None
 
 
 class Event(NamedTuple):
@@ -47,6 +58,7 @@ class History:
     metric: str = "requests"
     """What the autoscalers see: their version's `requests`, `memory`, or `both` versions' load."""
     seed: int = 0
+    incidents: list[Incident] = field(default_factory=list)
 
     @property
     def has_no_spare(self):
@@ -72,6 +84,33 @@ def draw(seed):
         seconds = random.choice((15, 45, 70, 150, 400, events[-1].seconds + 400))
         events.append(Event(seconds + random.randrange(10), kind))
     events.sort(key=lambda event: event.seconds)
+    return history
+
+
+def draw_staged(seed):
+    """Return one rollout, with an eviction or a rise of the load in one of its stages."""
+    history, random = draw_ordinary(seed), Random(f"stage {seed}")
+    stage, plan = STAGES[seed % len(STAGES)], history.plan
+    model = "failing" if stage.startswith("Roll") else "good"
+    history.events = [event for event in history.events if not event.seconds]
+    history.events.append(Event(10, "model", model))
+    if model == "failing":
+        plan |= {"gates": [GATE], "interval": "1m"}
+        plan["steps"] = [{"weight": random.choice((10, 25, 50, 75)), "pause": "20m"}]
+    elif stage == "AwaitingApproval":
+        plan["steps"] = [{"weight": random.choice((10, 25, 50, 75))}]
+    if stage == "Comparing":
+        plan["compare"] = COMPARE
+    delay = random.choice((0, 0, 3, 20, 70))
+    if history.setup != RARE_SETUP and random.random() < 0.35:
+        _shrink_to_only_pod(history, random)
+    elif random.random() < 0.5:
+        history.bounds = history.bounds | {"maxReplicas": MAX_REPLICAS}
+        history.incidents.append(
+            Incident(stage, delay, "load", history.load + random.randint(1, 4))
+        )
+        return history
+    history.incidents.append(Incident(stage, delay, "evict", random.choice((None, "newest"))))
     return history
 
 

@@ -18,6 +18,7 @@ from tests.simulator import failures
 from tests.simulator.api import Client
 from tests.simulator.comparisons import WRONG
 from tests.simulator.invariants import ViolationError
+from tests.simulator.manifests import SERVICE
 from tests.simulator.pods import NEVER
 from tests.simulator.twins import excuses
 from tests.simulator.twins.histories import UNSTARTABLE, Event
@@ -69,6 +70,8 @@ class Run:
         self._start, self.samples = self.cluster.loop.time(), []
         self.traffic.samples, self.traffic.on_sample = self.samples, self._record
         self._writes = deque([len(self.cluster.api.writes)], LOOP_TICKS)
+        self._incidents = list(history.incidents) if has_plan else []
+        self.cluster.api.watchers.append(self._start_incidents)
 
     @property
     def seconds(self):
@@ -196,6 +199,15 @@ class Run:
             raise ViolationError("it ends", f"no remedy is named: {self.progress}")
         return self.cluster.timing.choice(untried or named)
 
+    def _start_incidents(self, ref, _obj, _is_deleted):
+        """The twin has no stages, and gets the same events from the log."""
+        progress = self.progress if self._incidents and self.kinds and ref == SERVICE else None
+        if progress is None or progress.is_idle:
+            return
+        for incident in [item for item in self._incidents if item.stage == progress.stage]:
+            self._incidents.remove(incident)
+            self.cluster.loop.call_later(incident.delay, self.apply, incident.kind, incident.value)
+
     def _record(self):
         progress, team = self.progress, self.team
         self.moments.append(Moment(self.bounds, team.plan, progress))
@@ -291,10 +303,10 @@ class Run:
         team.predictor, team.canary = version, ""
         self._plan({"skip": version})
 
-    def _evict(self, _):
-        """Evict one pod of the version that has the most traffic."""
+    def _evict(self, victim):
+        """Evict one pod of the `newest` version, or else of the one that has the most traffic."""
         ((version, _),) = self.team.shares.most_common(1)
-        self.cluster.pods.evict(version, 1)
+        self.cluster.pods.evict(self.team.models[-1] if victim else version, 1)
 
     def _uninstall(self, _):
         """Stop the controller, and run the hook's part that gives the pods back."""

@@ -5,6 +5,7 @@ import pytest
 from ingressctl.core.status import conditions
 from tests import tiers
 from tests.simulator.busy_services import SIZED_SETUPS
+from tests.simulator.comparisons import COMPARE
 from tests.simulator.failures import KNATIVE_SETUPS
 from tests.simulator.twins import scenes
 from tests.simulator.twins.histories import GATE
@@ -271,3 +272,29 @@ def test_a_service_is_ready_after_a_revert_while_its_only_pod_serves(room, kind,
         assert conditions.get_status(scene.team.stored["status"], "Ready") != "True"
         scene.cluster.run(400)
         assert conditions.get_status(scene.team.stored["status"], "Ready") == "True"
+
+
+@in_each_setup
+@pytest.mark.parametrize("delay", tiers.sample([0, 2, 5]))
+def test_an_eviction_during_the_recording_costs_no_further_load(setup, delay):
+    with scenes.start(setup, ONLY_POD | {"compare": COMPARE}, quota=1) as scene:
+        scene.apply("model", "good")
+        scene.team.run_until(lambda: scene.team.progress and scene.team.progress.comparison, "none")
+        scene.cluster.run(delay + 3)
+        scene.apply("evict")
+        assert scene.count_down(900) <= 2 * RESTART_SECONDS
+        assert scene.team.shares["v2"] == 100
+
+
+@in_each_setup
+@pytest.mark.parametrize(("minimum", "weight", "load"), tiers.sample([(3, 50, 6), (6, 40, 10)]))
+def test_a_rollback_follows_a_rise_that_the_minimums_hide(setup, minimum, weight, load):
+    plan = pause_at(weight, **GATED)
+    with scenes.start(setup, plan, load=minimum, bounds=(minimum, 12)) as scene:
+        scene.apply("model", "good")
+        scene.reach_share(weight)
+        scene.apply("load", load)
+        scene.cluster.run(300)
+        fail_gate(scene)
+        assert scene.count_overloaded(400) <= 16
+        assert scene.team.shares["v1"] == 100

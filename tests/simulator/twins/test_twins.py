@@ -33,6 +33,17 @@ def test_the_emergencies_that_have_found_a_fault(seed):
     invariants.run(histories.draw(seed))
 
 
+@pytest.mark.parametrize("seed", tiers.sample(range(40), 4))
+def test_an_eviction_or_a_rise_in_each_stage(seed):
+    invariants.run(histories.draw_staged(seed))
+
+
+@pytest.mark.soak
+@pytest.mark.parametrize("seed", range(FIRST_SEED, FIRST_SEED + SOAK_HISTORIES // 4))
+def test_many_evictions_and_rises(seed):
+    invariants.run(histories.draw_staged(seed))
+
+
 @pytest.mark.soak
 @pytest.mark.parametrize("seed", range(FIRST_SEED, FIRST_SEED + SOAK_HISTORIES))
 def test_many_histories(seed, request):

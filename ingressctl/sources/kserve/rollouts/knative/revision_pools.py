@@ -67,7 +67,10 @@ def build_split(
     canary: Revision,
 ) -> RolloutCapacity:
     """Return the pods of both revisions, and the shares of a progress."""
-    pools = read_revision(scope, stable), read_revision(scope, canary)
+    new = read_revision(scope, canary)
+    # The canary's own minimum replaces the owner's, so each pod above it shows load.
+    new = replace(new, floor=revision_upkeep.get_minimum(scope, canary.name) or new.floor)
+    pools = read_revision(scope, stable), new
     labels = {keys.SERVICE: labels_of(stable.raw).get(keys.SERVICE, "")}
     is_over = progress.is_complete and not (stored and stored.size)
     pods = () if is_over else scope.reader.list(POD, scope.service.namespace, labels)

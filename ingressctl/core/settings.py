@@ -81,6 +81,8 @@ class Settings(Record, dict=True):
     """Whether this process is a controller that has no server to query for rollout gates."""
     has_released_plans: bool = False
     """Whether `release-rollouts` has left the revisions to KServe, and no replica has run since."""
+    kept_private: frozenset[Ref] = frozenset()
+    """The services and graphs that the mass-change guard keeps closed after an upgrade."""
     rollout_gateways: tuple[str, ...] = ()
     """The Services (``namespace/name``) of Istio's or Kourier's gateways, if not the usual ones."""
     exported: frozenset[Ref] = frozenset()

@@ -121,6 +121,22 @@ Fix: Revert the change, or approve it with the `kubectl annotate` command in the
 docs/operations/mass-change-guard.md.
 """
 
+KEPT_PRIVATE_AFTER_UPGRADE = define(
+    "IC7151",
+    "warning",
+    "kept private after an upgrade",
+    "an earlier release of ingressctl kept this object private, and this release would publish it",
+    "label it networking.kserve.io/visibility: cluster-local or exposed, or approve the upgrade",
+)
+"""Cause: An earlier release withheld the public hosts of a service or graph, for a reason that this
+release no longer applies. The mass-change guard keeps them closed until you decide.
+
+Example: Release 0.13 closed a service with the label `kserve.example.com/visibility: private`.
+
+Fix: Label each such object `cluster-local` or `exposed`, or approve the upgrade to publish all that
+are left. See docs/operations/mass-change-guard.md.
+"""
+
 ROLLOUT_PLAN_IGNORED = define(
     "IC7201",
     "warning",

@@ -28,6 +28,7 @@ NOT_DRAWN = {
     "IC6011": "only the recordings have a graph from before a takeover",
     "IC7101": "only the controller reports it; IC7105 has the same remedy",
     "IC7102": "only the controller reports it",
+    "IC7151": "only the controller reports it, after an upgrade",
     "IC8015": "IC8006 has the same remedy, for the service that it names",
     "IC8053": "IC8007 has the same remedy",
     "reconcile/guard/approval.py": "it accepts the loss of hosts on purpose",

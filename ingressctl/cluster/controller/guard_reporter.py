@@ -35,10 +35,12 @@ class GuardReporter:
         changed: Sequence[str],
         *,
         missing: Collection[str],
+        closed: Collection[Ref] = (),
     ) -> None:
         """Report a hold. `affected` maps each service to one host that it would lose.
 
-        `missing` has the gateways that the change names and the controller cannot find.
+        `missing` has the gateways that the change names and the controller cannot find. `closed`
+        has the affected services that would gain their host instead.
 
         Log lines end with the command and have no keys, which the text format would append to it.
         """
@@ -46,11 +48,12 @@ class GuardReporter:
         command = format_command(ref_of(config), change_id)
         if change_id != self._change_id:
             self._change_id = change_id
+            lost = [host for ref, host in affected.items() if ref not in closed]
             self._message = (
-                "A configuration change, flag change or upgrade would remove served hosts from "
-                f"{len(affected)} of {total} services, for example {min(affected.values())}. "
+                f"{_format_closed(closed)}{_format_lost(lost, total)}"
                 f"{_format_changes(changed)}{_format_missing(missing)}"
-                f"The hosts are still served. Revert the change, or approve it with: {command}"
+                f"{'The hosts are still served. ' if lost else ''}"
+                f"Revert the change, or approve it with: {command}"
             )
             LOG.error(self._message)
         approval = annotations_of(config).get(APPROVAL, "")
@@ -72,6 +75,24 @@ class GuardReporter:
             self._gauge.set(0)
             LOG.info(message)
             self._recorder.record(config, Event("Normal", "MassChangeReleased", message, _TOPIC))
+
+
+def _format_lost(hosts: Collection[str], total: int) -> str:
+    if not hosts:
+        return ""
+    return (
+        "A configuration change, flag change or upgrade would remove served hosts from "
+        f"{len(hosts)} of {total} services, for example {min(hosts)}. "
+    )
+
+
+def _format_closed(refs: Collection[Ref]) -> str:
+    if not refs:
+        return ""
+    return (
+        f"The upgrade would publish {len(refs)} service(s) that the earlier release kept private, "
+        f"for example {min(refs)}. They stay private. "
+    )
 
 
 def _format_missing(names: Collection[str]) -> str:

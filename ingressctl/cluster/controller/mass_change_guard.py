@@ -1,4 +1,4 @@
-"""Hold a change that would remove served hosts or paths until it is approved.
+"""Hold a change that would remove served hosts or paths, or open a host, until it is approved.
 
 A review begins at start-up, on takeover and when the routing inputs change. Every service keeps
 its hosts until all have been reconciled once; the change is then accepted or held. The review
@@ -49,7 +49,7 @@ RECOUNT_SECONDS = 2.0
 class GuardOptions(Record):
     """A change is held if it affects more than `percent` of services and at least `minimum`.
 
-    One that leads to a missing gateway is held at any percentage.
+    One that leads to a missing gateway, or publishes a closed service, is held at any percentage.
     `installation` is the key of the stored baseline; `scope` describes what is managed.
     """
 
@@ -70,6 +70,8 @@ class _Review:
     uncounted: set[Ref] = field(default_factory=set)
     """Unmanaged objects, and private ones without a host at stake. They would dilute the share."""
     missing_gateways: set[str] = field(default_factory=set)
+    closed: set[Ref] = field(default_factory=set)
+    """The protected objects that the change would publish."""
     needs_resync: bool = True
     is_held: bool = False
     counted_at: float = -math.inf
@@ -130,6 +132,8 @@ class MassChangeGuard(BackgroundTask):
                 review.uncounted.add(step.ref)
             return step
         review.missing_gateways |= protection.missing
+        if protection.is_closed:
+            review.closed.add(step.ref)
         review.protected[step.ref] = min(protection.hosts, default="")
         lookups = dict.fromkeys((*step.lookups, *protection.step.lookups))
         return replace(protection.step, lookups=tuple(lookups))
@@ -247,7 +251,8 @@ class MassChangeGuard(BackgroundTask):
         total = len(services.union(affected))
         count, options = len(affected), self._options
         is_serious = bool(review.missing_gateways) or count * 100 > options.percent * total
-        is_large = count >= options.minimum and is_serious
+        closed = review.closed.intersection(affected)
+        is_large = bool(closed) or (count >= options.minimum and is_serious)
         if not (affected and (is_large or review.is_held or self._baseline.held == change_id)):
             self._accept()
             return
@@ -257,7 +262,13 @@ class MassChangeGuard(BackgroundTask):
         accepted = (self._unsaved or self._baseline).inputs
         changed = accepted.list_changes(self._inputs) if accepted else []
         self._reporter.report_held(
-            self._config, change_id, affected, total, changed, missing=review.missing_gateways
+            self._config,
+            change_id,
+            affected,
+            total,
+            changed,
+            missing=review.missing_gateways,
+            closed=closed,
         )
 
     def _accept(self, approved_at: str = "") -> None:

@@ -5,6 +5,7 @@ Knative Service, whose visibility label selects a public or cluster-local host.
 """
 
 from collections.abc import Mapping
+from contextlib import suppress
 
 from ingressctl.api import dns
 from ingressctl.api.formats.go import gotemplate
@@ -16,6 +17,7 @@ from ingressctl.api.knative.network_config import (
     Domain,
     NetworkConfig,
 )
+from ingressctl.api.kserve.config.configmaps import ConfigError
 from ingressctl.api.refs import Raw, Ref, annotations_of, labels_of, ref_of
 from ingressctl.core import naming
 from ingressctl.core.snapshot import Reader
@@ -47,21 +49,38 @@ def is_domain_assumed(reader: Reader) -> bool:
 
 def list_domains(reader: Reader) -> tuple[Domain, ...]:
     """Return config-domain's entries. The default is the cluster domain. Raises ConfigError."""
-    known = tuple(
+    known = _list_written_domains(reader)
+    if all(entry.selector for entry in known):
+        return (*known, Domain(f"svc.{reader.settings.cluster_domain}"))
+    return known
+
+
+def _list_written_domains(reader: Reader) -> tuple[Domain, ...]:
+    return tuple(
         # `svc.cluster.local` asks for private hosts, whatever the cluster domain is.
         Domain(
             dns.move_to_cluster_domain(entry.name, reader.settings.cluster_domain), entry.selector
         )
         for entry in network_config.parse_domains(read_config_pairs("config-domain", reader))
     )
-    if all(entry.selector for entry in known):
-        return (*known, Domain(f"svc.{reader.settings.cluster_domain}"))
-    return known
 
 
 def is_local(labels: Mapping[str, str], *, reader: Reader) -> bool:
     """Return whether a Route with these labels is cluster-local. Raises ConfigError."""
     return select_domain(labels, reader=reader) == f"svc.{reader.settings.cluster_domain}"
+
+
+def is_local_on_request(labels: Mapping[str, str], *, reader: Reader) -> bool:
+    """Return whether config-domain names the cluster's domain, and these labels get it.
+
+    Knative's default domain is local too, but does not count: a missing or emptied ConfigMap is no
+    request for privacy. Neither is an invalid one, under which Knative keeps its routes.
+    """
+    local = f"svc.{reader.settings.cluster_domain}"
+    with suppress(ConfigError):
+        is_named = any(entry.name == local for entry in _list_written_domains(reader))
+        return is_named and is_local(labels, reader=reader)
+    return False
 
 
 def is_known_to_be_public(labels: Mapping[str, str], *, reader: Reader) -> bool:

@@ -1,11 +1,9 @@
 """The visibility labels, and other signs, that make an object of any source kind cluster-local."""
 
 from collections.abc import Mapping
-from contextlib import suppress
 
 from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.kserve import route_labels
-from ingressctl.api.kserve.config.configmaps import ConfigError
 from ingressctl.api.kserve.inferenceservices import (
     CLUSTER_LOCAL,
     KNATIVE_VISIBILITY,
@@ -74,7 +72,7 @@ def is_component_private(obj: Raw, component: str, reader: Reader) -> bool:
 
 
 def has_private_component(obj: Raw, component: str, reader: Reader) -> bool:
-    """Return whether a component's label, or a selector in config-domain, makes it private.
+    """Return whether a component's label, or an entry of config-domain, makes it private.
 
     A component that has left the spec may still be in use, and leads to the same model as the
     service's own host. So it is private if that host is.
@@ -91,23 +89,13 @@ def has_private_component(obj: Raw, component: str, reader: Reader) -> bool:
 
 
 def _selects_local_domain(obj: Raw, component: str, labels: Raw, reader: Reader) -> bool:
-    """Return whether a selector in config-domain makes the component private.
-
-    Knative's default domain is local too, but does not count: a missing ConfigMap is no request for
-    privacy.
-    """
+    """Return whether config-domain gives the component the cluster's domain on purpose."""
     if not reader.is_enabled(Switch.CLOSE_UNPROTECTED_HOSTS):
         return False
-    with suppress(ConfigError):  # Knative keeps its routes then
-        local = f"svc.{reader.settings.cluster_domain}"
-        domains = knative_hosts.list_domains(reader)
-        if not any(domain.selector for domain in domains if domain.name == local):
-            return False
-        added = route_labels.build(ref_of(obj))
-        if kind_of(obj) != INFERENCE_GRAPH:
-            added["component"] = component
-        return knative_hosts.is_local({**labels, **added}, reader=reader)
-    return False
+    added = route_labels.build(ref_of(obj))
+    if kind_of(obj) != INFERENCE_GRAPH:
+        added["component"] = component
+    return knative_hosts.is_local_on_request({**labels, **added}, reader=reader)
 
 
 def reads_parents(reader: Reader) -> bool:

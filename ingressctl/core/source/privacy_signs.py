@@ -43,6 +43,8 @@ OPENSHIFT_AI_NAMESPACES = ("redhat-ods-applications", "opendatahub")
 
 def find_unenforced_privacy_setting(obj: Raw, reader: Reader) -> Finding | None:
     """Return the sign that closes all hosts of an InferenceService or graph, if it has one."""
+    if reader.settings.kept_private and ref_of(obj) in reader.settings.kept_private:
+        return Finding.of(codes.KEPT_PRIVATE_AFTER_UPGRADE, ref_of(obj))
     if not _may_have_sign((obj.get("metadata"), *_list_parts(obj).values())):
         return None
     if not reader.is_enabled(Switch.CLOSE_UNPROTECTED_HOSTS):

@@ -205,7 +205,8 @@ def _is_private(obj: Raw, reader: Reader) -> bool:
         return True
     if kind_of(obj) == KNATIVE_SERVICE:
         return privacy_signs.has_knative_sign(obj, reader)
-    return privacy_signs.find_mistaken_label(obj, reader) is not None
+    is_kept = ref_of(obj) in reader.settings.kept_private
+    return is_kept or privacy_signs.find_mistaken_label(obj, reader) is not None
 
 
 def has_local_domain(obj: Raw, reader: Reader) -> bool:

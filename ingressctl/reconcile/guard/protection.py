@@ -26,11 +26,13 @@ from ingressctl.core.control_annotations import PROVISIONAL_HOSTS
 from ingressctl.core.kinds import KNATIVE_SERVICE
 from ingressctl.core.provider import Provider
 from ingressctl.core.results.outcome import PrunePolicy
+from ingressctl.core.routing import knative_hosts
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Reader, Snapshot
-from ingressctl.core.source import cluster_local
+from ingressctl.core.source import cluster_local, privacy_signs
 from ingressctl.core.source.interface import Reconcile
 from ingressctl.core.values import Value
+from ingressctl.extensions.graph_privacy import restrictions
 from ingressctl.extensions.second_hop import envoy_hop
 from ingressctl.extensions.serving.resources import ROUTE
 from ingressctl.reconcile import adoption, pipeline
@@ -45,6 +47,7 @@ from ingressctl.reconcile.guard import (
     user_edits,
 )
 from ingressctl.reconcile.guard.baseline import RoutingInputs
+from ingressctl.reconcile.guard.closed_hosts import ClosedHosts
 from ingressctl.reconcile.guard.hosts import HostEvidence, HostReader
 from ingressctl.reconcile.guard.replay import Replay
 from ingressctl.reconcile.pipeline import ReconcileResult
@@ -58,6 +61,8 @@ class Protection(Value, frozen=True):
     hosts: frozenset[str]
     missing: frozenset[str] = frozenset()
     """The gateways that the change would send these hosts to, and that cannot be found."""
+    is_closed: bool = False
+    """Whether the change would publish these hosts, instead of removing them."""
 
 
 class Protector:
@@ -92,15 +97,22 @@ class Protector:
         self._added = gateways.list_added(self._before, self._current) if self._before else {}
         self._dropped = gateways.list_added(self._current, self._before) if self._before else {}
         self._path_change = paths.find_change(self._before, self._current) if self._before else None
+        self._closed = (
+            ClosedHosts(cache, settings, providers, current) if self._is_upgrade else None
+        )
         self._keeps_class = previous.has_same_ingress_class(current)
         self._keeps_local_gateway = previous.has_same_local_gateway(current)
 
     def protect(
         self, obj: Raw, step: ReconcileResult, reconcile: Reconcile, now: datetime
     ) -> Protection | None:
-        """Return what to do instead of `step`, or None if it removes no protected host."""
+        """Return what to do instead of `step`, or None if that loses and opens no host."""
         if adoption.is_restored(obj) and not obj.get("status"):
             return None  # it has served nothing here, and its routes may have another's hosts
+        if self._closed and (kept := self._closed.keep(obj, step, reconcile, now)):
+            is_source = step.ref.group_kind in pipeline.SOURCES
+            names = recovery.list_upcoming_hosts(obj, self._current) if is_source else []
+            return Protection(kept, frozenset(names), is_closed=True)
         if step.ref.group_kind == ROUTE.identity:
             return self._protect_knative_route(obj, step, reconcile, now)
         if step.ref.group_kind == ingresses.KIND:
@@ -123,8 +135,7 @@ class Protector:
         evidence = _drop_unprotected(self._gather_evidence(obj, step, old), step)
         upcoming, final = self._predict(obj, step, reconcile, now)
         removed = self._reader.find_removed(evidence, final)
-        is_private = cluster_local.is_marked_private(obj) or step.served.visibility.is_private
-        if is_private and self._has_public_hosts(step, evidence, old):
+        if self._is_private(obj, step) and self._has_public_hosts(step, evidence, old):
             return self._protect_private(step, old, evidence, hosts.omit_alias(removed, step.ref))
         if self._before is not None and recovery.is_pending(obj, final.outcome):
             removed |= recovery.find_removed_hosts(
@@ -144,6 +155,14 @@ class Protector:
         if unexplained:
             held = self._restrict(obj, _freeze(obj, held, evidence, unexplained))
         return None if held is step else Protection(held, frozenset(removed | moved))
+
+    def _is_private(self, obj: Raw, step: ReconcileResult) -> bool:
+        """Return whether a label, a sign or `ingressDomain` asks for no public host."""
+        if cluster_local.is_marked_private(obj) or step.served.visibility.is_private:
+            return True
+        reader = Reader(self._cache, self._settings, providers=self._providers)
+        is_standard = not privacy_signs.is_in_knative_mode(obj, reader)
+        return is_standard and restrictions.has_local_domain(obj, reader)
 
     def protect_model_host(
         self, obj: Raw, step: ReconcileResult, reconcile: Reconcile, now: datetime
@@ -245,7 +264,11 @@ class Protector:
 
         Nothing is frozen, so removing a tag or making it private still takes effect.
         """
-        if self._before is None or self._after is None:
+        reader = Reader(
+            self._cache, self._settings, providers=self._providers, claimants=pipeline.CLAIMANTS
+        )
+        is_private = knative_hosts.is_local_on_request(labels_of(obj), reader=reader)
+        if self._before is None or self._after is None or is_private:
             return None
         removed = self._reader.find_removed_from_kingresses(step)
         is_joining = not removed and self._is_new_part_of_held_service(obj, step)
@@ -255,9 +278,6 @@ class Protector:
         saved = removed - self._reader.find_removed_from_kingresses(old)
         if not (saved or is_joining):
             return None
-        reader = Reader(
-            self._cache, self._settings, providers=self._providers, claimants=pipeline.CLAIMANTS
-        )
         domains = self._known_domains
         if renames := provisional_rules.find_renames(old.outcome, step.outcome, domains, reader):
             extended = provisional_rules.extend_source(reconcile, old.outcome, renames)

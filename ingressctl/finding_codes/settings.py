@@ -286,7 +286,8 @@ spec:
     canaryTraficPercent: 10
 ```
 
-Fix: Correct the name, or check the indentation if the field belongs to another level.
+Fix: Correct the name, or check the indentation if the field belongs to another level. A field is
+not reported this way if the kind's CRD has it, in the cluster or in a file that you pass.
 """
 
 UNKNOWN_KIND = define(

@@ -1,5 +1,6 @@
 import pytest
 
+from ingressctl.api.knative import ingresses
 from ingressctl.core.snapshot import Reader
 from ingressctl.extensions.serving.resources import (
     CERTIFICATE,
@@ -8,6 +9,7 @@ from ingressctl.extensions.serving.resources import (
     KINGRESS,
     SERVICE,
 )
+from ingressctl.sources.knative.common import private_rules
 from ingressctl.sources.knative.domain_mapping import kingress
 from ingressctl.sources.knative.domain_mapping.reconcile import FINALIZER
 from tests.unit.sources.knative.route.cluster import LATEST, PRIVATE, Cluster
@@ -159,3 +161,15 @@ def test_a_mapping_of_a_kubernetes_service_is_never_direct():
     cluster.apply(DOMAIN_MAPPING, DOMAIN, spec={"ref": {"apiVersion": "v1", "kind": "Service"}})
     (path,) = cluster.list_public_rules(DOMAIN)[DOMAIN]
     assert path["rewriteHost"] == "iris.ml.svc.cluster.local"
+
+
+def test_a_copy_that_lags_behind_its_route_still_has_its_private_tags():
+    cluster = build_direct_cluster()
+    outdated = cluster.get(KINGRESS, DOMAIN)
+    cluster.apply(SERVICE, "preview-iris", metadata={"labels": PRIVATE})
+    for name in ("iris-2", "iris-3"):
+        cluster.release(name)
+    cluster.route(LATEST, {**PREVIEW, "revisionName": "iris-2"})
+    reader = Reader(cluster.snapshot.overlay([outdated]), cluster.settings, providers={})
+    rules = ingresses.parse_rules(outdated)
+    assert private_rules.list_private_tags(outdated, rules, reader) == {"preview"}

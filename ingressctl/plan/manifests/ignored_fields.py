@@ -45,7 +45,7 @@ def restore(obj: Raw, stored: Raw, pointer: str) -> Raw:
 
 
 def _restore(value: Any, stored: Any, keys: Sequence[str]) -> Any:
-    if not keys:
+    if not keys or value == stored:
         return stored
     key, rest = keys[0], keys[1:]
     if isinstance(value, list):

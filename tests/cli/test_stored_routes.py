@@ -126,7 +126,11 @@ def test_an_upgrade_to_0_22_removes_a_host_that_0_21_left(cluster):
     assert "- old.example.org stops answering" in cluster.run("preview", "-f", upgrade)
 
 
-def test_check_reports_a_route_that_kserve_does_not_generate(cluster):
+@pytest.mark.parametrize("is_disabled", [False, True], ids=["routing", "not routing"])
+def test_check_reports_a_route_that_kserve_does_not_generate(cluster, is_disabled):
+    data = cluster.find("ConfigMap", "inferenceservice-config")["data"]
+    ingress = json.loads(data["ingress"]) | {"disableIngressCreation": is_disabled}
+    data["ingress"] = json.dumps(ingress)
     route = copy.deepcopy(cluster.find("HTTPRoute"))
     route["metadata"] |= {"name": "iris-predictor-tag-stable", "uid": "2"}
     route["spec"]["hostnames"] = ["stable-iris-predictor-default.example.com"]

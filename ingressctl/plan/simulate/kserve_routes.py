@@ -52,8 +52,8 @@ def correct(
     for step in running:
         service = base.get(step.ref) or {}
         stored = stored_routes.list_objects(owner_of(service), base)
-        aliases = _list_alias_objects(service, stored, base)
-        findings = [_report_leftover(step.ref, ref) for ref in aliases]
+        additions = _list_additions(service, stored, base)
+        findings = [_report_leftover(step.ref, ref) for ref in additions]
         if difference := _find_difference(service, unchanged.get(step.ref, step), stored, base):
             current = simulation.snapshot.get(step.ref) or service
             restored += (*stored, {**current, "status": service["status"]})
@@ -70,7 +70,7 @@ def correct(
                 if route and _is_frozen(desired, route, base, settings):
                     restored.append(route)
                     findings.append(_report_frozen(step.ref, desired, route, base))
-            others = [obj for obj in stored if ref_of(obj) not in aliases]
+            others = [obj for obj in stored if ref_of(obj) not in additions]
             findings += _report_abandoned(service, unchanged.get(step.ref, step), others, base)
         if findings:
             outcome = replace(step.outcome, findings=(*step.outcome.findings, *findings))
@@ -227,13 +227,18 @@ def _report_abandoned(
         yield _report_leftover(unchanged.ref, route)
 
 
-def _list_alias_objects(service: Raw, stored: Iterable[Raw], base: Reader) -> list[Ref]:
-    """Return the Service and the routes of the alias that ingressctl has given a service."""
+def _list_additions(service: Raw, stored: Iterable[Raw], base: Reader) -> list[Ref]:
+    """Return the alias and the routes of tags, which KServe generates under no configuration."""
     own = ref_of(service)
     name = f"{own.name}{ALIAS_SUFFIX}"
     alias = base.get(Ref(*SERVICE, own.namespace, name))
     objects = (*stored, alias) if alias and owner_of(service).controls(alias) else stored
-    return [ref for ref in map(ref_of, objects) if ref.name in (name, f"{name}-mesh")]
+    return [
+        ref
+        for ref in map(ref_of, objects)
+        if ref.name in (name, f"{name}-mesh", f"{name}-mesh-grpc")
+        or "-predictor-tag-" in ref.name.removeprefix(own.name)
+    ]
 
 
 def _report_leftover(service: Ref, ref: Ref) -> Finding:

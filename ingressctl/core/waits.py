@@ -40,6 +40,8 @@ REPORT_SETTLE_TIMES = 6
 WARMUP_SECONDS = 1.0 + TRUNCATION_SECONDS
 LINGER_SECONDS = 60.0
 DNS_SECONDS = 60.0
+CONNECTION_SECONDS = 15
+"""The age at which a local gateway ends a connection. With CoreDNS's 30 it fits in DNS_SECONDS."""
 DRAIN_SECONDS = 75.0
 """Envoy Gateway's default drain time of 60 seconds, and a margin for loading the listener."""
 MOUNT_SECONDS = 120.0
@@ -84,6 +86,11 @@ def wait(seconds: float, since: datetime | None, reader: Reader, now: datetime) 
     remaining = compute_remaining(seconds, since, now)
     reader.requeue_after(remaining)
     return remaining
+
+
+def wait_for_dns(since: datetime | None, reader: Reader, now: datetime) -> bool:
+    """Return whether caches may have a name's previous target. A simulation has no caches."""
+    return reader.snapshot.is_live and bool(wait(DNS_SECONDS, since, reader, now))
 
 
 def compute_settling(settle: float, since: datetime | None, now: datetime) -> float:

@@ -111,13 +111,13 @@ CANARY_BEHIND_TRANSFORMER = define(
     "IC3204",
     "warning",
     "canary behind a transformer",
-    "the transformer calls the stable predictor directly, so requests through the transformer "
-    "never reach a canary",
+    "the transformer calls {version} directly, so requests through the transformer {effect}",
     "{remedy}",
 )
 """Cause: The gateway sends requests to the transformer, which calls the stable predictor's Service
 directly, so the canary gets none of them. Either KServe writes the transformer's pods, its own
-arguments name that Service, or no cluster-local gateway can split its calls.
+arguments name that Service, or no cluster-local gateway can split its calls. If it calls an alias
+that has fallen back, the version with the largest share gets them all, which may be a canary.
 
 Example: The canary gets nothing through the service's URL.
 
@@ -336,7 +336,7 @@ CANARIES_BYPASSED_IN_CLUSTER = define(
     "IC3230",
     "warning",
     "in-cluster traffic bypasses the canaries",
-    "requests from {caller} go directly to the stable predictor and never reach a canary",
+    "requests from {caller} go directly to {version} and {effect}",
     "{remedy}",
 )
 """Cause: In Standard mode, calls from inside the cluster are split at the cluster-local gateway or

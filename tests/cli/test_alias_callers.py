@@ -149,3 +149,7 @@ def test_advice_names_the_alias_only_with_its_controller(mode):
     assert "incluster" not in run(*command, "--setup", "kserve", stdin=text).out
     guessed = run(*command, "--provider", "istio", stdin=text).out
     assert "iris-incluster.demo (only where ingressctl's controller runs)" in guessed
+
+
+def test_a_new_service_that_names_its_alias_is_predicted_to_be_ready():
+    assert check([build()], *BESIDE, code="IC5741") == []

@@ -3,6 +3,7 @@
 import asyncio
 from collections import Counter
 
+from ingressctl.core import waits
 from ingressctl.providers.envoy.options import GatewayOptions
 from tests.envoy.rig import Rig
 from tests.ports import allocate_port
@@ -30,3 +31,18 @@ async def test_only_the_internal_port_serves_the_split():
         for host in hosts:
             assert await count_backends(rig, host, 20, **tag) == {"iris-c0-predictor:80": 20}
         assert not rig.refusals
+
+
+async def test_the_internal_port_ends_an_old_connection_after_a_response(monkeypatch):
+    monkeypatch.setattr(waits, "CONNECTION_SECONDS", 1)
+    cluster, port = InCluster("envoy"), allocate_port()
+    async with Rig(options=GatewayOptions(internal_port=port)) as rig:
+        await rig.serve(*cluster.xds)
+        reader, writer = await asyncio.open_connection("127.0.0.1", port)
+        request = b"GET / HTTP/1.1\r\nHost: iris-incluster.team-a\r\n\r\n"
+        writer.write(request)
+        await asyncio.sleep(1.5)
+        writer.write(request)
+        responses = await asyncio.wait_for(reader.read(), 10)
+        writer.close()
+        assert (responses.count(b"HTTP/1.1 200"), responses.count(b"connection: close")) == (2, 1)

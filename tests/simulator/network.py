@@ -1,7 +1,7 @@
 """Follow a request through the gateways, Services and pods as they are at this moment.
 
 Transformers and routers are busy, so each pod keeps its connections open. They stay where the alias
-led when they were opened, until that peer is gone.
+led when they were opened, until that peer is gone or ends them.
 """
 
 from collections import defaultdict
@@ -12,6 +12,7 @@ from weakref import WeakSet
 from ingressctl.api.comparison.responses import Response
 from ingressctl.api.knative import ingresses, keys
 from ingressctl.api.refs import Ref, is_alias, labels_of
+from ingressctl.core import waits
 from ingressctl.core.kinds import DEPLOYMENT, SERVICE
 from ingressctl.core.model import External
 from ingressctl.core.results.alias_probes import PROBE_HEADER
@@ -63,6 +64,7 @@ class Connection:
     host: str
     service: Ref
     peer: Ref | None = None
+    opened_at: float = 0
 
 
 def _group_alike(serving):
@@ -91,6 +93,8 @@ class Network:
         """For how long DNS caches keep an alias's previous target."""
         self.stopped = set()
         """The Services of gateways that have no pods."""
+        self.ends_connections = False
+        """Whether the gateways limit the age of a connection, as the built-in one always does."""
         self.probed = []
         """The version that answered each of the aliases' probes, through a gateway or directly."""
         self._targets, self._connections = defaultdict(list), WeakSet()
@@ -123,14 +127,20 @@ class Network:
 
     def _reconnect(self, connection):
         """Give a connection whose peer is gone the one that DNS returns, and return that."""
-        if self._accepts(connection.peer):
+        if self._accepts(connection.peer) and not self._is_ended(connection):
             return connection.peer
         history = self._targets.get(connection.service) or [(0, None)]
         expired = self._cluster.loop.time() - self.dns_seconds
         peer = next((target for time, target in reversed(history) if time <= expired), None)
         peer = peer or history[-1][1]
         connection.peer = peer if self._accepts(peer) else None
+        connection.opened_at = self._cluster.loop.time()
         return peer
+
+    def _is_ended(self, connection):
+        listener = self._by_service.get(connection.peer)
+        is_old = self._cluster.loop.time() - connection.opened_at > waits.CONNECTION_SECONDS
+        return is_old and listener is not None and (listener.is_envoy or self.ends_connections)
 
     def _accepts(self, ref):
         service = self._api.objects.get(ref)

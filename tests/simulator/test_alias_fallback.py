@@ -52,6 +52,7 @@ ADMITTING_POLICY = {
     **POLICY,
     "spec": {"podSelector": {}, "ingress": [{"from": [{"podSelector": {}}, GATEWAYS]}]},
 }
+ENDS_CONNECTIONS = "ingressctl.dev/ends-connections"
 WITH_KEYS = replace(PLAIN, has_keys=True, **CANARY)
 
 every_gateway = pytest.mark.parametrize("gateway", tiers.sample(["gateway_api", "istio", "envoy"]))
@@ -363,8 +364,31 @@ def test_no_alias_leads_around_a_login_at_the_public_gateway(policy, is_login):
         assert has_route(cluster) != is_login
 
 
-@every_gateway
-def test_a_later_policy_leaves_a_private_models_route_to_its_open_connections(gateway):
+def limit_connection_age(cluster):
+    cluster.network.ends_connections = True
+    for ref, gateway in list(cluster.api.objects.items()):
+        if ref.kind == "Gateway":
+            metadata = {**gateway["metadata"], "annotations": {ENDS_CONNECTIONS: "true"}}
+            cluster.api.put({**gateway, "metadata": metadata})
+
+
+@pytest.mark.parametrize("gateway", ["gateway_api", "envoy"])
+def test_a_later_policy_closes_a_private_models_route_after_its_connections_have_ended(gateway):
+    with Cluster(installations.BY_NAME[gateway], 1) as cluster:
+        if gateway != "envoy":
+            limit_connection_age(cluster)
+        cluster.network.dns_seconds = 30
+        apply(cluster, *PREREQUISITES, build_service(replace(PLAIN, is_private=True)))
+        channel = cluster.network.connect(ALIAS_HOST)
+        cluster.apply(ADMITTING_POLICY)
+        for _ in range(int(waits.DNS_SECONDS) + 10):
+            cluster.run(1)
+            assert {answer.status for answer in cluster.network.send_on(channel)} == {200}
+        assert (measure(cluster, ALIAS_HOST), has_route(cluster)) == (STABLE, False)
+
+
+@pytest.mark.parametrize("gateway", tiers.sample(["gateway_api", "istio"]))
+def test_a_gateway_that_ends_no_connection_keeps_that_route_and_says_so(gateway):
     private = replace(PLAIN, is_private=True)
     with Cluster(installations.BY_NAME[gateway], 1) as cluster:
         apply(cluster, *PREREQUISITES, build_service(private))

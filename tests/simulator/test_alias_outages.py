@@ -10,6 +10,7 @@ from ingressctl.core.kinds import DEPLOYMENT
 from ingressctl.core.routing import alias_service
 from ingressctl.core.status.route_status import RETURNED_ANNOTATION
 from tests import tiers
+from tests.predictions import releases
 from tests.simulator import alias_outages
 from tests.simulator import test_tags_through_callers as manifests
 from tests.simulator.alias_outages import build_manifests, start
@@ -76,6 +77,73 @@ def test_callers_leave_a_gateway_that_denies_them_at_once(is_beside):
         outages.begin("denying gateway")
         outages.cluster.run(30)
         assert outages.measure() == {"v1": 100}
+
+
+@both_setups
+def test_only_a_gateway_that_keeps_failing_connections_makes_the_alias_unready(is_beside):
+    with start("transformer", is_beside=is_beside) as outages:
+        cluster = outages.cluster
+        outages.begin("stopped gateway")
+        cluster.run(30)
+        assert outages.measure() == {"v1": 100}
+        assert "AliasFailing" not in json.dumps(read_status(cluster))
+        outages.recover()
+        outages.begin("denying gateway")
+        cluster.run(30)
+        assert "AliasFailing" in json.dumps(read_status(cluster))
+
+
+def test_the_commands_say_which_version_answers_every_tag_during_a_fallback(tmp_path):
+    with start("transformer", 70, is_beside=True) as outages:
+
+        def read(*words):
+            result = ask(outages.cluster, tmp_path, *words)
+            return " ".join((result.out + result.err).split())
+
+        assert "whatever their tag" not in read("canary", "m", "tags")
+        outages.begin("policy")
+        outages.cluster.run(30)
+        for action in ("status", "tags"):
+            assert "m-blue-predictor answers your own calls" in read("canary", "m", action)
+        assert "the transformer calls canary blue directly" in read("check")
+
+
+def test_wait_waits_for_the_tags_of_a_transformer_that_moved_while_no_controller_ran(tmp_path):
+    with start("transformer", is_beside=True, is_named=False) as outages:
+        cluster = outages.cluster
+        cluster.crash()
+        cluster.apply(*build_manifests("transformer", 30))
+        cluster.run(60)
+        assert outages.measure("blue") == {"failed": 100}
+        waited = ask(cluster, tmp_path, "wait", "isvc/m", "--for", "rollout")
+        assert (waited.code, "does not serve every tag" in waited.out + waited.err) == (3, True)
+        cluster.start()
+        cluster.run(30)
+        assert outages.measure("blue") == {"v2": 100}
+        assert ask(cluster, tmp_path, "wait", "isvc/m", "--for", "rollout").code == 0
+
+
+@pytest.mark.parametrize("gateway", ["istio", "envoy"])
+def test_tags_are_refused_until_a_transformers_earlier_pod_has_drained(gateway):
+    with start("transformer", gateway=gateway, is_beside=True, is_named=False) as outages:
+        cluster = outages.cluster
+        cluster.pods.stop_seconds = 40
+        cluster.apply(*build_manifests("transformer", 30))
+        cluster.run(30)
+        assert cluster.pods.terminating
+        assert outages.measure("blue") == {"failed": 100}
+        assert read_bypass(cluster)["reason"] == "CallersMoving"
+        cluster.run(60)
+        assert (outages.measure("blue"), read_bypass(cluster)) == ({"v2": 100}, {})
+
+
+@both_setups
+def test_a_preview_shows_the_tags_as_they_are_after_a_transformers_move(is_beside, tmp_path):
+    with start("dropping transformer", is_beside=is_beside, is_named=False) as outages:
+        edit = releases.write(tmp_path / "edit.json", build_manifests("transformer", 30))
+        output = ask(outages.cluster, tmp_path, "preview", "-f", edit).out
+        assert "passes the transformer" in output
+        assert "CallersMoving" not in output
 
 
 def test_a_graph_that_calls_two_aliases_is_replaced_for_the_later_return():

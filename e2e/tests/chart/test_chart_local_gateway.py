@@ -6,6 +6,7 @@ import pytest
 
 from e2e import charts
 from e2e.bed import helm
+from ingressctl.core import waits
 
 ENVOY_GATEWAY = helm.load_values("envoy-gateway")
 BESIDE = helm.load_values("beside-kserve")
@@ -51,6 +52,15 @@ def test_beside_kserve_it_is_in_the_namespace_of_the_configuration(gateway):
 )
 def test_there_is_none_if_it_is_declined_or_might_be_public(values):
     assert list_marked(charts.render(values)) == []
+
+
+def test_on_envoy_gateway_it_ends_connections_and_declares_that():
+    objects = charts.render(ENVOY_GATEWAY)
+    policy = charts.find_object(objects, "ClientTrafficPolicy", "ingressctl-local")["spec"]
+    limit = policy["connection"]["connectionLimit"]
+    assert limit == {"maxConnectionDuration": f"{waits.CONNECTION_SECONDS}s"}
+    gateway = charts.find_object(objects, "Gateway", "ingressctl-local")
+    assert gateway["metadata"]["annotations"]["ingressctl.dev/ends-connections"] == "true"
 
 
 def test_on_envoy_gateway_it_has_two_pods_and_changes_no_request():

@@ -294,6 +294,7 @@ INTERNAL_KEYS = frozenset(
         "generation-offset",
         "alias-returned-at",
         "earlier-pods",
+        "ends-connections",
         "graph-checksum",
         "graph-version",
         "hosts",

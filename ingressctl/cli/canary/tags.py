@@ -5,12 +5,14 @@ from ingressctl.api.refs import annotations_of
 from ingressctl.cli.canary.target import UP_ADDRESS, Target
 from ingressctl.cli.output import describe_format
 from ingressctl.cli.output.console import Printer
-from ingressctl.plan.describe import tag_routes
+from ingressctl.plan.describe import tag_routes, traffic_splits
 
 
 def show(service: Target, output_format: str, printer: Printer) -> None:
     """Print a request for each way to reach a tag. Raises CommandError."""
     tags = service.reconcile(printer).tags
+    for sentence in traffic_splits.explain_unread_tags(service.obj, service.read()):
+        printer.info(f"warning: {sentence}")
     if output_format != "text":
         routes = list(map(describe_format.tag_to_json, tags))
         printer.print_objects([{"object": service.ref._asdict(), "tags": routes}], output_format)

@@ -7,7 +7,7 @@ from ingressctl.api.kinds import KNATIVE_SERVICE, VIRTUAL_SERVICE
 from ingressctl.api.kserve import rollout_holds, rollouts
 from ingressctl.api.kserve.pins import rollout_pins, route_pins
 from ingressctl.api.kserve.rollouts import Progress
-from ingressctl.api.refs import Raw, annotations_of
+from ingressctl.api.refs import Raw, Ref, annotations_of, ref_of
 from ingressctl.core import control_annotations
 from ingressctl.core.kinds import DEPLOYMENT
 from ingressctl.core.settings import Settings
@@ -92,6 +92,7 @@ def list_pending(
     bypassed = ready_state.get_condition(obj, conditions.CANARY_BYPASSED)
     if bypassed.reason == conditions.CALLERS_MOVING:
         yield bypassed.message
+    yield from (f"{ref} does not serve every tag yet" for ref in _list_refusing(node, result))
     idle = {share.backend for share in shares if share.desired == 0}
     desired = {child.ref: child.body for child in result.outcome.children} if result else {}
     for child in node.children:
@@ -106,6 +107,27 @@ def list_pending(
     settled = ready_state.get_condition(obj, conditions.TRAFFIC_SETTLED)
     if settled.is_unready:
         yield settled.text or "old backends are still draining"
+
+
+def _list_refusing(node: OwnerNode, result: ReconcileResult | None) -> Iterator[Ref]:
+    """Yield the stored routes of a service with tags that lack some of their backends.
+
+    KServe moves a transformer to the alias even while no controller runs that could report it.
+    """
+    if result is None:
+        return
+    groups = (group for route in result.outcome.routes for group in route.groups)
+    if not any(rule.tag for group in groups for rule in group.rules):
+        return
+
+    def count_backends(route: Raw) -> int:
+        return len(list(stored_routes.iter_object_backends([route], result.providers)))
+
+    stored = {child.ref: child.obj for child in node.children}
+    for desired in result.output.objects:
+        route = stored.get(ref_of(desired))
+        if route and count_backends(route) < count_backends(desired):
+            yield ref_of(route)
 
 
 def _list_late_followers(obj: Raw) -> Iterator[str]:

@@ -14,7 +14,13 @@ from ingressctl.api.kinds import KNATIVE_SERVICE
 from ingressctl.api.knative import ingresses
 from ingressctl.api.kserve.config.configmaps import ConfigError
 from ingressctl.api.kserve.inferenceservices import KIND as INFERENCE_SERVICE
-from ingressctl.api.kserve.inferenceservices import PREVIOUS_TAG, FieldTypeError, InferenceService
+from ingressctl.api.kserve.inferenceservices import (
+    PREVIOUS_TAG,
+    FieldTypeError,
+    InferenceService,
+    is_tag_routing_requested,
+    parse_lenient,
+)
 from ingressctl.api.kserve.pins import rollout_pins, route_pins
 from ingressctl.api.kserve.recorded_mode import read_mode
 from ingressctl.api.kserve.rollouts import Progress
@@ -32,6 +38,7 @@ from ingressctl.plan.describe.ready_state import ReadyState
 from ingressctl.plan.describe.route_rows import RouteRow
 from ingressctl.reconcile.resources.kind_names import KNATIVE
 from ingressctl.sources.kserve.inferenceservice import views
+from ingressctl.sources.kserve.inferenceservice.alias import stored_alias
 from ingressctl.sources.kserve.inferenceservice.status import saved_revisions
 from ingressctl.sources.kserve.inferenceservice.workloads import (
     bypassed_canaries,
@@ -139,12 +146,26 @@ def explain_bypasses(obj: Raw, reader: Reader) -> Iterator[str]:
                 yield from causes.values()
                 bypasses = split_bypass.find_bypasses(service, reader)
                 yield from (bypass.command for bypass in bypasses if bypass.command)
+            yield from explain_unread_tags(obj, reader)
             returned = get_text(obj, "status", "annotations", route_status.RETURNED_ANNOTATION)
             if returned and service.canaries:
                 yield (
                     f"the alias returned to the gateway at {returned}; your own clients bypass "
                     "the split until they have reconnected"
                 )
+
+
+def explain_unread_tags(obj: Raw, reader: Reader) -> Iterator[str]:
+    """Yield a sentence if the alias of a service with tags falls back, so no route reads them."""
+    service = parse_lenient(obj) if ref_of(obj).group_kind == INFERENCE_SERVICE else None
+    if not (service and service.canaries and is_tag_routing_requested(service.annotations)):
+        return
+    target = stored_alias.read_target(service, reader)
+    if target and not stored_alias.read_gateway_host(service, reader):
+        yield (
+            f"{stored_alias.get_ref(service)} bypasses the gateway, so {target.partition('.')[0]} "
+            "answers your own calls of it whatever their tag; call a version's own Service instead"
+        )
 
 
 def explain_single_revision(splits: Iterable[TrafficSplit]) -> Iterator[str]:

@@ -28,6 +28,7 @@ from google.protobuf import message
 from google.protobuf.any import pack
 
 from ingressctl.api.refs import Raw
+from ingressctl.core import waits
 from ingressctl.providers.envoy import names
 from ingressctl.providers.envoy.access import enforcement
 from ingressctl.providers.envoy.listener import downstream
@@ -150,6 +151,9 @@ def _build_chain(
         enforcement.add_challenge(http)
         if options.response_metrics:
             http.access_log.append(downstream.build_response_counter())
+    if name == names.INTERNAL:  # clients reconnect between requests, and so follow an alias
+        http.common_http_protocol_options.max_connection_duration.seconds = waits.CONNECTION_SECONDS
+        http.http1_safe_max_connection_duration = True
     has_models = options.has_model_host and name == names.PUBLIC
     if options.access_log:
         extra = {

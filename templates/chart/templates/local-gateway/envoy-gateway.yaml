@@ -26,7 +26,8 @@ kind: Gateway
 metadata:
   name: {{ $local.name }}
   namespace: {{ $namespace }}
-  {{- include "ingressctl.localGateway.metadata" (dict "root" . "host" $local.host) | nindent 2 }}
+  {{- $limited := dict "ingressctl.dev/ends-connections" "true" }}
+  {{- include "ingressctl.localGateway.metadata" (dict "root" . "host" $local.host "annotations" $limited) | nindent 2 }}
 spec:
   gatewayClassName: {{ quote $local.className }}
   infrastructure:
@@ -47,6 +48,9 @@ metadata:
 spec:
   targetRefs:
   - {group: gateway.networking.k8s.io, kind: Gateway, name: {{ $local.name }}}
+  # Clients reconnect between requests, and so follow an alias before its route closes.
+  connection:
+    connectionLimit: {maxConnectionDuration: 15s}
   # Requests from the public Gateway keep their X-Forwarded-Proto.
   clientIPDetection:
     xForwardedFor: {numTrustedHops: 1}

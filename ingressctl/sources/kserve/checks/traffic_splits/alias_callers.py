@@ -89,7 +89,7 @@ def _is_moved_by_controller(service: InferenceService, context: KServeContext) -
         return False
     reader = Reader(context.base, context.settings, providers=context.reader.providers)
     has_moved = in_cluster.has_moved(stored, reader)
-    return has_moved and not in_cluster.is_named_by_transformer(stored, reader)
+    return has_moved and not stored_alias.is_in_transformer(stored.raw, stored)
 
 
 def _index_mentions(context: KServeContext) -> dict[Ref, set[Ref]]:

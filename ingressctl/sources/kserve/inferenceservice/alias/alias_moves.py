@@ -12,13 +12,17 @@ from datetime import datetime, timedelta
 from ingressctl.api.calls import Call, list_calls
 from ingressctl.api.formats.mappings import get_mapping, get_text
 from ingressctl.api.formats.timestamps import format_timestamp, parse_timestamp
+from ingressctl.api.kserve.derived_names import APP_PREFIX
 from ingressctl.api.kserve.inferenceservices import InferenceService, is_tag_routing_requested
-from ingressctl.api.refs import Raw, kind_of, labels_of, owner_of
+from ingressctl.api.records import replace
+from ingressctl.api.refs import Raw, Ref, is_terminating, kind_of, labels_of, owner_of
 from ingressctl.core import waits
 from ingressctl.core.calls import callers
-from ingressctl.core.kinds import DEPLOYMENT, KNATIVE_SERVICE
+from ingressctl.core.kinds import DEPLOYMENT, KNATIVE_SERVICE, POD
 from ingressctl.core.results.outcome import Patch
 from ingressctl.core.snapshot import Reader
+from ingressctl.core.status import conditions
+from ingressctl.core.status.workload_progress import may_serve_earlier_template
 from ingressctl.core.values import Value
 from ingressctl.sources.kserve.inferenceservice.alias import stored_alias
 
@@ -38,27 +42,27 @@ def advance(
     service: InferenceService, target: str, reader: Reader, now: datetime, *, is_urgent: bool
 ) -> Move:
     """Take the next step towards a target. `is_urgent` means that the old one serves wrongly."""
-    current, since = stored_alias.read_target(service, reader), find_move(service, reader, now)
-    if current in ("", target):
-        if since is None or waits.wait(waits.DNS_SECONDS, since, reader, now):
-            return Move(target, since)
-        waiting = _iter_waiting(service, since + _DNS_TIME, reader, now)
-        return Move(target, since, tuple(_restart(waiting, since + _DNS_TIME, reader)))
+    move = find(service, reader, now)
+    if move.target in ("", target):
+        return replace(move, target=target)
     known = dict(iter_callers(service, reader))
     # The gateways refuse the callers' tags once the move is recorded, which has to come first.
     has_tags = known and service.canaries and is_tag_routing_requested(service.annotations)
-    if has_tags and waits.wait_for_settling(since or now, reader, now):
-        return Move(current, since or now)
-    reader.requeue_after(waits.DNS_SECONDS)
-    return Move(target, now, tuple(_restart(known if is_urgent else (), now, reader)))
+    if has_tags and waits.wait_for_settling(move.since or now, reader, now):
+        return Move(move.target, move.since or now)
+    since = now if waits.wait_for_dns(now, reader, now) else None
+    return Move(target, since, tuple(_restart(known if is_urgent else (), now, reader)))
 
 
-def find_move(service: InferenceService, reader: Reader, now: datetime) -> datetime | None:
-    """Return the time of the alias's last move, unless all known connections have followed."""
+def find(service: InferenceService, reader: Reader, now: datetime) -> Move:
+    """Return the stored move, which is over once all known connections have followed."""
+    target = stored_alias.read_target(service, reader)
     since = stored_alias.read_move_time(service, reader)
-    if since is None or waits.wait(waits.DNS_SECONDS, since, reader, now):
-        return since
-    return since if any(_iter_waiting(service, since + _DNS_TIME, reader, now)) else None
+    if since is None or waits.wait_for_dns(since, reader, now):
+        return Move(target, since)
+    waiting = list(_iter_waiting(service, since + _DNS_TIME, reader, now))
+    restarts = tuple(_restart(waiting, since + _DNS_TIME, reader))
+    return Move(target, since if waiting else None, restarts)
 
 
 def iter_callers(service: InferenceService, reader: Reader) -> Iterator[tuple[Call, Raw]]:
@@ -73,6 +77,25 @@ def iter_callers(service: InferenceService, reader: Reader) -> Iterator[tuple[Ca
         workloads = (obj for obj in parts if kind_of(obj) in (DEPLOYMENT, KNATIVE_SERVICE))
         if any(item.target == alias for obj in parts for item in list_calls(obj)):
             yield from ((call, obj) for obj in workloads)
+
+
+def iter_running(service: InferenceService, component: str, reader: Reader) -> Iterator[Raw]:
+    """Yield a component's Deployment, and each pod that may serve with an earlier template.
+
+    Such pods serve for as long as the new ones fail to start, and then while they drain.
+    """
+    name = service.object_name(component)
+    stored = reader.get(Ref(*DEPLOYMENT, service.namespace, name))
+    if stored is None:
+        return
+    yield stored
+    for pod in reader.list(POD, service.namespace, {"app": f"{APP_PREFIX}{name}"}):
+        status = get_mapping(pod, "status")
+        if is_terminating(pod):
+            if list_calls(pod) and conditions.get_status(status, "Ready") != "False":
+                yield pod
+        elif may_serve_earlier_template(stored) and status.get("phase") != "Failed":
+            yield pod
 
 
 def _iter_waiting(

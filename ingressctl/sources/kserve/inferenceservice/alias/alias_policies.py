@@ -32,7 +32,6 @@ from ingressctl.core.routing import mesh_proxies, network_policies
 from ingressctl.core.routing.network_policies import Pods, Port, Verdict
 from ingressctl.core.routing.service_protocols import list_ports
 from ingressctl.core.snapshot import Reader
-from ingressctl.core.source import cluster_local
 from ingressctl.sources.kserve.common import (
     configuration,
     deployment_modes,
@@ -55,7 +54,6 @@ GIVE_CONSENT = (
     "if every client of that gateway may call the predictor, and its policies admit these calls, "
     f'annotate the service with {SPLIT_IN_CLUSTER}: "{CONSENT}"'
 )
-_CREDENTIALS = {API_KEYS, JWT}
 _KINDS = (NAMESPACE, NETWORK_POLICY, AUTHORIZATION_POLICY, PEER_AUTHENTICATION)
 
 
@@ -114,9 +112,9 @@ def check(
 def _find_bypassed(
     service: InferenceService, gateway: LocalGateway, hosts: Sequence[str], reader: Reader
 ) -> tuple[str, bool]:
-    """Return why the alias may let a client past a policy, and whether that authenticates clients.
+    """Return why the alias may let a client past a policy, and whether its route must close.
 
-    Only such a route has to close. Any other serves only where NetworkPolicies admit the gateway.
+    That cuts off the connections which a gateway never ends. Only authentication is worth that.
     """
     if is_protected(service):
         return f"{IN_CLUSTER} restricts the calls that pass the cluster-local gateway", True
@@ -129,7 +127,9 @@ def _find_bypassed(
     for pods, port in product(backends, _list_ports(service, reader)):
         verdict = network_policies.evaluate(Pods(), pods, port, reader)
         if not verdict.is_admitted and is_restricted(service, reader):
-            return _describe(verdict.policies[0]), _has_login(service, reader)
+            return _describe(verdict.policies[0]), gateway.ends_connections or _has_login(
+                service, reader
+            )
     current = stored_alias.read_gateway_host(service, reader)
     if current or stored_alias.read_tested_gateway(service, reader):
         return "", False  # neither another tenant nor a briefly denied list may end a split
@@ -140,7 +140,7 @@ def _find_bypassed(
 def _has_login(service: InferenceService, reader: Reader) -> bool:
     """Return whether the model has keys, or its public gateway may turn some clients away."""
     ingress = configuration.load_ingress(reader)
-    if _CREDENTIALS & service.annotations.keys() or list_protective(service.annotations):
+    if {API_KEYS, JWT} & service.annotations.keys() or list_protective(service.annotations):
         return True
     if visibility.is_unexposed(service, ingress, reader):
         return False
@@ -226,7 +226,7 @@ def _iter_bypassed_egress(
     service: InferenceService, gateway: LocalGateway, reader: Reader
 ) -> Iterator[Ref]:
     """Yield the egress policies whose pods would gain a way to a private or protected model."""
-    if _CREDENTIALS & service.annotations.keys() or cluster_local.is_marked_private(service.raw):
+    if is_restricted(service, reader):
         proxy, port = _read_proxy(gateway, reader), _list_ports(service, reader)[0]
         for backend in _list_backends(service, reader).values():
             yield from network_policies.iter_bypassed_egress(proxy, (backend, port), reader)
@@ -253,7 +253,7 @@ def _iter_istio_policies(
         return
     # Istio can be set to inject sidecars without any label, so a namespace's own policies count.
     roots = () if mode == "outside" else roots
-    waypoint = _find_waypoint(service, reader)
+    waypoint = find_waypoint(service, reader)
     for name, pods in _list_backends(service, reader).items():
         full = naming.internal_host(name, service.namespace, reader.settings.cluster_domain)
         direct = (name, *naming.with_short_forms(full, reader.settings.cluster_domain))
@@ -264,7 +264,7 @@ def _iter_istio_policies(
         yield from istio_policies.iter_strict(pods, roots, reader)
 
 
-def _find_waypoint(service: InferenceService, reader: Reader) -> list[tuple[str, str, str]]:
+def find_waypoint(service: InferenceService, reader: Reader) -> list[tuple[str, str, str]]:
     """Return the kind, namespace and name of the predictor's waypoint, if it has one."""
     name = read_service_label(service, mesh_proxies.USE_WAYPOINT, reader)
     home = read_service_label(service, mesh_proxies.WAYPOINT_NAMESPACE, reader)
@@ -278,7 +278,7 @@ def _find_unreadable(service: InferenceService, gateway: LocalGateway, reader: R
     homes = {service.namespace, gateway.service.namespace}
     if mode != "outside" and AUTHORIZATION_POLICY not in reader.settings.absent:
         istiod = mesh_proxies.list_istiod_namespaces(reader) or [mesh_proxies.DEFAULT_ROOT]
-        homes.update(istiod, (home for _, home, _ in _find_waypoint(service, reader)))
+        homes.update(istiod, (home for _, home, _ in find_waypoint(service, reader)))
     for home in sorted(homes):
         if gaps.is_unwatched(home, reader):
             return f"the controller does not watch the policies in namespace {home}"

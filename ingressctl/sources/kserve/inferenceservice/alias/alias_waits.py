@@ -22,7 +22,7 @@ class AliasWait(Value, frozen=True):
     """What must stay as it is, because the alias is new or changes its target."""
 
     now: datetime | None = None
-    """None in a preview, which shows the state in which the waits end."""
+    """None for a service that is not reconciled in Standard mode."""
     holds_callers: bool = False
     """Whether the callers keep the predictor's Service, because the alias is not ready for them."""
     holds_transformer: bool = False
@@ -41,14 +41,12 @@ NO_WAIT = AliasWait()
 
 def find(service: InferenceService, reader: Reader, now: datetime) -> AliasWait:
     """Return the wait of a Standard-mode service. Raises ConfigError."""
-    if not reader.snapshot.is_live:
-        return NO_WAIT
     split = in_cluster.select(service, reader)
     gateway, current = split.alias_gateway, stored_alias.read_gateway_host(service, reader)
-    moved = alias_moves.find_move(service, reader, now) if split.is_kept else None
+    moved = alias_moves.find(service, reader, now).since if split.is_kept else None
     # A caller that cannot be replaced must not keep a way around a login open.
     has_just_moved = bool(waits.wait(waits.HANDOVER_SECONDS, moved, reader, now))
-    is_named = in_cluster.is_named_by_transformer(service, reader)
+    is_named = stored_alias.is_in_transformer(service.raw, service)
     is_sent_here = is_named and not in_cluster.has_moved(service, reader)
     if gateway is None:
         is_exposed = split.obstacle is not None and split.obstacle.is_exposure

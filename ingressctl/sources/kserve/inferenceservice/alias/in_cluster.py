@@ -155,34 +155,18 @@ def is_named(service: InferenceService, reader: Reader) -> bool:
     return any(callers.list_callers(service, get_route_name(service), reader))
 
 
-def is_named_by_transformer(service: InferenceService, reader: Reader) -> bool:
-    """Return whether the spec of the service's own transformer names the alias."""
-    named = callers.list_callers(service, get_route_name(service), reader)
-    return any(call.ref == service.ref and call.kind == "transformer" for call in named)
-
-
-def is_arriving(service: InferenceService, reader: Reader) -> bool:
-    """Return whether the alias has callers, but may not lead all of them to the gateway yet."""
-    split = select(service, reader)
-    is_new = not (split.is_confirmed or has_alias(service, reader))
-    if not (split.alias_gateway and (is_new or stored_alias.may_miss_gateway(service, reader))):
-        return False
-    return is_named(service, reader) or is_requested(service) or has_moved(service, reader)
-
-
-def has_alias(service: InferenceService, reader: Reader) -> bool:
-    """Return whether the service's alias is stored."""
-    return stored_alias.find(service, reader) is not None
+def is_announced(service: InferenceService, reader: Reader) -> bool:
+    """Return whether the alias has callers that the controller has not sent there."""
+    return is_requested(service) or is_named(service, reader)
 
 
 def has_moved(service: InferenceService, reader: Reader) -> bool:
     """Return whether the published address or the transformer's pod template names the alias."""
-    alias = stored_alias.get_ref(service)
     if service.spec.transformer is None:
         host = urls.get_host(get_text(service.status, "address", "url"))
-        return calls.parse_host(host, service.namespace) == alias
+        return calls.parse_host(host, service.namespace) == stored_alias.get_ref(service)
     stored = reader.get(Ref(*DEPLOYMENT, service.namespace, service.object_name("transformer")))
-    return any(call.target == alias for call in (calls.list_calls(stored) if stored else ()))
+    return stored is not None and stored_alias.is_in_transformer(stored, service)
 
 
 def read_transformer_flag(service: InferenceService, name: str) -> str:
@@ -201,8 +185,7 @@ def applies_mesh_routes(
     namespace = mesh_proxies.get_namespace(service.namespace, reader)
     mode = mesh_proxies.get_istio_mode(namespace, labels, annotations)
     if mode == "ambient":  # without a waypoint, only connections are forwarded
-        waypoint = alias_policies.read_service_label(service, mesh_proxies.USE_WAYPOINT, reader)
-        return waypoint not in ("", "none")
+        return bool(alias_policies.find_waypoint(service, reader))
     reads_http_routes = find_traits(_select_provider(reader), reader).route_api == "HTTPRoute"
     return mode == "sidecar" or (
         reads_http_routes and mesh_proxies.has_other_sidecar(namespace, labels, annotations)
@@ -258,15 +241,15 @@ def _select_provider(reader: Reader) -> str:
 
 def _decide(service: InferenceService, reader: Reader) -> InClusterRouting:
     is_declined = get_setting(service) == "false"
-    is_in_use = has_alias(service, reader) or is_named(service, reader)
+    is_in_use = bool(stored_alias.find(service, reader)) or is_named(service, reader)
+    may_have_callers = is_in_use or is_requested(service) or has_moved(service, reader)
     is_needed = is_requested(service) or (
         not is_declined
         and reader.is_enabled(Switch.SPLIT_IN_CLUSTER)
-        and (service.knows_canaries or is_in_use or has_moved(service, reader))
+        and (service.knows_canaries or may_have_callers)
     )
     if not (is_needed or (is_in_use and _check_writer(reader) is None)):
         return NO_SPLIT
-    may_have_callers = is_in_use or is_requested(service) or has_moved(service, reader)
     is_writable = not (_check_writer(reader) or _check_name(service, (), reader))
     split = InClusterRouting(
         has_mesh_route=is_needed and _has_mesh_route(service, reader),

@@ -13,7 +13,7 @@ from ingressctl.api.formats.mappings import get_list, get_mapping, get_text, lis
 from ingressctl.api.kinds import ENVOY_GATEWAY_GROUP
 from ingressctl.api.kserve.config import configmaps
 from ingressctl.api.records import replace
-from ingressctl.api.refs import Raw, Ref, kind_of, ref_of
+from ingressctl.api.refs import Raw, Ref, annotations_of, kind_of, ref_of
 from ingressctl.core import naming
 from ingressctl.core.kinds import CONFIG_MAP, GATEWAY, ISTIO_GATEWAY, KNATIVE_SERVICE, SERVICE
 from ingressctl.core.missing_objects import namespace_selectors, presence
@@ -34,6 +34,7 @@ from ingressctl.sources.kserve.common import configuration, deployment_modes
 
 PORT = 80
 _ISTIO = "istio"
+_ENDS_CONNECTIONS = "ingressctl.dev/ends-connections"
 _MERGED_LABEL = f"{ENVOY_GATEWAY_GROUP}/owning-gatewayclass"
 _PRODUCT_LABELS = {f"app.kubernetes.io/{key}" for key in ("component", "managed-by", "part-of")}
 _DEFAULTS = configmaps.KSERVE_DEFAULTS["ingress"]
@@ -51,6 +52,8 @@ class LocalGateway(Value, frozen=True):
     """The DNS name of its Service."""
     provider: str
     """The provider that writes its routes, which may not be that of the public ones."""
+    ends_connections: bool = False
+    """Whether it limits their age, so that every client follows an alias within DNS_SECONDS."""
 
     @property
     def service(self) -> Ref:
@@ -100,8 +103,9 @@ def _find(namespace: str, mode: str, reader: Reader) -> LocalGateway | Obstacle:
         remedy = suggest_providers(lambda other: bool(get_traits(other).in_cluster_split))
         return Obstacle(f"provider {provider} cannot route in-cluster traffic", remedy)
     host = gateway_services.qualify(ingress.localGatewayService, reader)
-    configured = LocalGateway(ingress.localGateway, host, provider)
-    if traits.in_cluster_split == "gateway":
+    is_built_in = traits.in_cluster_split == "gateway"
+    configured = LocalGateway(ingress.localGateway, host, provider, ends_connections=is_built_in)
+    if is_built_in:
         return _check_built_in(configured, reader) or configured
     found = _resolve(configured, namespace, reader)
     if isinstance(found, Obstacle):
@@ -155,8 +159,9 @@ def _resolve(gateway: LocalGateway, namespace: str, reader: Reader) -> LocalGate
         elif (is_istios_name and _has_configuration(reader)) or presence.is_missing(own, reader):
             return _describe_missing(own, reader)
         return _check_exposure(gateway, own, reader) or _check_service(gateway, reader) or gateway
-    if ref != own:
-        gateway = LocalGateway(gateway.name, gateway.host, _ISTIO)
+    provider = gateway.provider if ref == own else _ISTIO
+    is_limited = annotations_of(obj).get(_ENDS_CONNECTIONS) == "true"
+    gateway = replace(gateway, provider=provider, ends_connections=is_limited)
     return (
         _check_exposure(gateway, ref, reader)
         or _check_own_service(gateway, ref, reader)
@@ -186,7 +191,8 @@ def _assume_charts(configured: LocalGateway, reader: Reader) -> LocalGateway | N
     has_gateway_api = GATEWAY in find_traits(configured.provider, reader).gateway_kinds
     if not (is_stock and has_gateway_api) or presence.is_complete(GATEWAY, home, reader):
         return None
-    return LocalGateway(*gateway_services.assume_marked(reader), configured.provider)
+    name, host = gateway_services.assume_marked(reader)
+    return LocalGateway(name, host, configured.provider, ends_connections=True)
 
 
 def _describe_missing(ref: Ref, reader: Reader) -> Obstacle:
@@ -227,7 +233,7 @@ def _share_listener(gateway: LocalGateway, own: Raw, other: Raw, reader: Reader)
     if kind_of(own) == ISTIO_GATEWAY:
         return _share_pods(own, other)
     addresses = reader.project(ref_of(other), _list_addresses) or set()
-    if reader.project(ref_of(own), Bound(_has_any_address, addresses)):
+    if addresses.intersection(reader.project(ref_of(own), _list_addresses) or ()):
         return True
     exposure = envoy_proxies.read_exposure(own, reader)
     selector = get_mapping(reader.get(gateway.service), "spec", "selector")
@@ -244,10 +250,6 @@ def _list_port_numbers(obj: Raw) -> set[str]:
 
 def _list_addresses(obj: Raw) -> set[str]:
     return {str(item.get("value")) for item in list_items(get_mapping(obj, "status"), "addresses")}
-
-
-def _has_any_address(obj: Raw, addresses: set[str]) -> bool:
-    return not addresses.isdisjoint(_list_addresses(obj))
 
 
 def _check_own_service(gateway: LocalGateway, ref: Ref, reader: Reader) -> Obstacle | None:

@@ -3,6 +3,7 @@
 from datetime import datetime
 from typing import get_args
 
+from ingressctl.api.calls import list_calls
 from ingressctl.api.formats.mappings import get_text
 from ingressctl.api.formats.timestamps import parse_timestamp
 from ingressctl.api.kserve.derived_names import ALIAS_SUFFIX, APP_PREFIX, CLUSTER_IP_SUFFIX
@@ -33,6 +34,12 @@ def find(service: InferenceService, reader: Reader) -> Raw | None:
     """Return the service's alias, or None if it has none."""
     stored = reader.get(get_ref(service))
     return stored if stored is not None and is_own(stored, service) else None
+
+
+def is_in_transformer(obj: Raw, service: InferenceService) -> bool:
+    """Return whether the transformer of a manifest, a workload or a pod names the alias."""
+    calls = (call for call in list_calls(obj) if call.kind == "transformer")
+    return any(call.target == get_ref(service) for call in calls)
 
 
 def read_target(service: InferenceService, reader: Reader) -> str:

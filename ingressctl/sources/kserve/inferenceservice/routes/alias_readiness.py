@@ -53,15 +53,14 @@ def judge(route: Route, split: InClusterRouting, context: RoutingContext) -> Rea
     """Return whether the callers of the alias are answered, if it has any."""
     service, reader, wait = context.service, context.reader, context.draft.alias_wait
     alias, gateway = stored_alias.get_ref(service), split.alias_gateway
-    is_missing = reader.snapshot.is_live and not in_cluster.has_alias(service, reader)
-    if is_missing and in_cluster.is_named(service, reader):
+    if not stored_alias.find(service, reader) and in_cluster.is_named(service, reader):
         return Readiness(None, _PENDING, f"a caller names {alias}, which does not exist yet")
     if split.obstacle:
         problem = _check_fallback(split, context)
         message = f"{problem}: {split.obstacle.reason}; {split.obstacle.remedy}"
         return Readiness.unready(_FAILING, message) if problem else Readiness.accepted()
-    is_announced = in_cluster.is_named(service, reader) or in_cluster.is_requested(service)
-    is_called = is_announced or not (wait.holds_callers or split.is_declined)
+    is_sent = not (wait.holds_callers or split.is_declined)
+    is_called = is_sent or in_cluster.is_announced(service, reader)
     if gateway is None or wait.holds_target or not is_called:
         return Readiness.accepted()
     verdict = reader.providers[gateway.provider].readiness(route, reads=reader)
@@ -84,7 +83,8 @@ def _check_fallback(split: InClusterRouting, context: RoutingContext) -> str:
     own = (call for call in calls if call.ref == service.ref and call.kind == "transformer")
     if uses_grpc and port and any((call.port or service_ports.COMMON_PORT) != port for call in own):
         return f"{alias} leads to the predictor, so the transformer must use port {port}"
-    has_failed = split.probe_result is not None and context.draft.alias_wait.keeps_former_route
-    if has_failed and (split.is_tested or any(alias_moves.iter_callers(service, reader))):
-        return f"callers of {alias} fail until they have left the gateway"
+    is_rejecting = split.probe_result and split.obstacle and split.obstacle.fails_calls
+    is_called = split.is_tested or any(alias_moves.iter_callers(service, reader))
+    if is_rejecting and is_called and context.draft.alias_wait.keeps_former_route:
+        return f"callers of {alias} fail on the connections that they still have to the gateway"
     return ""

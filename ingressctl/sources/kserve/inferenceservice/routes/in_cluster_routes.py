@@ -8,7 +8,7 @@ from ingressctl.api.kserve.derived_names import CLUSTER_IP_SUFFIX
 from ingressctl.api.kserve.inferenceservices import CLUSTER_LOCAL, KNATIVE_VISIBILITY
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Ref, ref_of
-from ingressctl.core import naming
+from ingressctl.core import naming, waits
 from ingressctl.core.model import (
     ANY,
     MESH,
@@ -84,8 +84,11 @@ def select(context: RoutingContext) -> InClusterRoutes:
     provider = gateway.provider if gateway else _select_writer(context)
     if not (split.is_kept and provider):
         return InClusterRoutes(tuple(routes), kept)
-    if is_waiting and (split.alias_gateway or in_cluster.has_alias(service, reader)):
+    if is_waiting and (split.alias_gateway or stored_alias.find(service, reader)):
         return InClusterRoutes(kept_names=kept | {name})
+    is_missing = in_cluster.is_named(service, reader) and not stored_alias.find(service, reader)
+    if is_missing or wait.holds_callers or wait.holds_target or wait.keeps_former_route:
+        reader.requeue_after(waits.DNS_SECONDS)  # so that a simulation takes the next step too
     version = _find_largest_version(context)
     move = _advance(context, split, version)
     route, target = _build_alias_route(context, split, move), parse_service(move.target, "")

@@ -21,7 +21,7 @@ from ingressctl.core.status.conditions import Status, get_status
 from ingressctl.core.values import Value
 from ingressctl.sources.kserve.common import claim_priority, domain_templates, visibility
 from ingressctl.sources.kserve.inferenceservice import component_hosts, readiness
-from ingressctl.sources.kserve.inferenceservice.alias import in_cluster
+from ingressctl.sources.kserve.inferenceservice.alias import in_cluster, stored_alias
 from ingressctl.sources.kserve.inferenceservice.alias.local_gateway import Obstacle
 from ingressctl.sources.kserve.inferenceservice.reconcile_state import RoutingContext
 from ingressctl.sources.kserve.inferenceservice.routes import (
@@ -69,7 +69,7 @@ def select_route(context: RoutingContext) -> Selection:
     if gateway is None or (isinstance(gateway, Obstacle) and gateway.is_exposure):
         return selection
     if isinstance(gateway, Obstacle) or reader.additional_provider:
-        if not in_cluster.has_alias(service, reader):
+        if not stored_alias.find(service, reader):
             return selection
         names = selection.keep.names | {in_cluster.get_route_name(service)}
         return replace(selection, keep=replace(selection.keep, names=names))

@@ -15,7 +15,7 @@ from ingressctl.api.switches import Switch
 from ingressctl.core.calls import backends, callers
 from ingressctl.core.calls.backends import Identity
 from ingressctl.core.snapshot import Reader
-from ingressctl.sources.kserve.inferenceservice.alias import in_cluster, stored_alias
+from ingressctl.sources.kserve.inferenceservice.alias import alias_moves, in_cluster, stored_alias
 from ingressctl.sources.kserve.inferenceservice.tags import names, sole_version, transformers
 from ingressctl.sources.kserve.inferenceservice.workloads import split_bypass
 
@@ -97,5 +97,5 @@ def _iter_called(
         elif "workloads" in reader.settings.write:
             name = in_cluster.resolve_service_name(service, call.kind, name, reader)
         yield backends.identify_own(service.raw, name)
-    for pod in transformers.iter_running(service, call.kind, reader):
+    for pod in alias_moves.iter_running(service, call.kind, reader):
         yield from (backends.identify_call(item, reader) for item in calls.list_calls(pod))

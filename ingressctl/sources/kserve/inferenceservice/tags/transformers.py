@@ -5,23 +5,19 @@ not do, so its container declares it in PROPAGATE_HEADERS, as a graph's router d
 must pass a route that reads the header: the alias, or in Standard mode also a mesh's route.
 """
 
-from collections.abc import Iterator
-
 from ingressctl.api import calls
 from ingressctl.api.annotations.tag_header import read_tag_header
-from ingressctl.api.calls import Call
 from ingressctl.api.containers import HEADERS_VARIABLE
 from ingressctl.api.formats.mappings import get_text
-from ingressctl.api.kserve.derived_names import APP_PREFIX
 from ingressctl.api.kserve.inferenceservices import InferenceService
 from ingressctl.api.observed_generation import is_outdated
-from ingressctl.api.refs import Raw, Ref, is_terminating
+from ingressctl.api.refs import Raw, Ref
 from ingressctl.core.calls import callers
-from ingressctl.core.kinds import DEPLOYMENT, KNATIVE_REVISION, KNATIVE_SERVICE, POD
+from ingressctl.core.kinds import KNATIVE_REVISION, KNATIVE_SERVICE
 from ingressctl.core.snapshot import Reader
-from ingressctl.core.status import workload_progress
-from ingressctl.sources.kserve.inferenceservice.alias import in_cluster, stored_alias
+from ingressctl.sources.kserve.inferenceservice.alias import alias_moves, in_cluster, stored_alias
 from ingressctl.sources.kserve.inferenceservice.alias.local_gateway import LocalGateway, Obstacle
+from ingressctl.sources.kserve.inferenceservice.alias.stored_alias import is_in_transformer
 from ingressctl.sources.kserve.inferenceservice.workloads import caller_edits, split_bypass
 
 
@@ -45,36 +41,20 @@ def does_deployment_forward(service: InferenceService, reader: Reader) -> bool:
     """Return whether a tag passes a Standard-mode transformer. Raises ConfigError."""
     if not is_declared(service) or _check_calls(service, "Standard", reader):
         return False
-    is_moved = _calls_alias(service.raw, service, reader) or in_cluster.has_moved(service, reader)
+    is_moved = is_in_transformer(service.raw, service) or in_cluster.has_moved(service, reader)
     if is_moved and stored_alias.may_miss_gateway(service, reader):
         return False
     alias = in_cluster.resolve_service_name(service, "transformer", "", reader)
     return all(
-        _copies_header(pod, service) and (not alias or _calls_alias(pod, service, reader))
-        for pod in iter_running(service, "transformer", reader)
+        _copies_header(pod, service) and (not alias or is_in_transformer(pod, service))
+        for pod in alias_moves.iter_running(service, "transformer", reader)
     )
-
-
-def iter_running(service: InferenceService, component: str, reader: Reader) -> Iterator[Raw]:
-    """Yield a component's Deployment, and during an update each pod that may get requests.
-
-    Pods of an earlier template serve for as long as the new ones fail to start.
-    """
-    name = service.object_name(component)
-    stored = reader.get(Ref(*DEPLOYMENT, service.namespace, name))
-    if not (stored and reader.snapshot.is_live):
-        return
-    yield stored
-    if workload_progress.may_serve_earlier_template(stored):
-        for pod in reader.list(POD, service.namespace, {"app": f"{APP_PREFIX}{name}"}):
-            if not (is_terminating(pod) or get_text(pod, "status", "phase") == "Failed"):
-                yield pod
 
 
 def does_revision_forward(name: str, service: InferenceService, reader: Reader) -> bool:
     """Return whether a tag passes a revision of a Knative-mode transformer."""
     pod = _find_revision(name, service, reader)
-    return pod is not None and _copies_header(pod, service) and _calls_alias(pod, service, reader)
+    return pod is not None and _copies_header(pod, service) and is_in_transformer(pod, service)
 
 
 def find_knative_gateway(
@@ -84,8 +64,8 @@ def find_knative_gateway(
 
     The alias stays, because earlier revisions of the transformer may still call it.
     """
-    is_called = _calls_alias(service.raw, service, reader)
-    if is_called or in_cluster.has_alias(service, reader):
+    is_called = is_in_transformer(service.raw, service)
+    if is_called or stored_alias.find(service, reader):
         return in_cluster.find_gateway(service, reader, "Knative")
     return None
 
@@ -102,19 +82,10 @@ def _find_revision(name: str, service: InferenceService, reader: Reader) -> Raw 
     return parent if is_latest and not is_outdated(parent) else None
 
 
-def _find_call(obj: Raw) -> Call | None:
-    """Return the transformer's call, as the service, a workload or a pod has it."""
-    return next((call for call in calls.list_calls(obj) if call.kind == "transformer"), None)
-
-
 def _copies_header(obj: Raw, service: InferenceService) -> bool:
-    call, header = _find_call(obj), read_tag_header(service.annotations)
-    return call is not None and header.lower() in map(str.lower, call.headers)
-
-
-def _calls_alias(obj: Raw, service: InferenceService, reader: Reader) -> bool:
-    call, hosts = _find_call(obj), in_cluster.list_alias_hosts(service, reader)
-    return call is not None and any(call.host == host.name for host in hosts)
+    own = (call for call in calls.list_calls(obj) if call.kind == "transformer")
+    header = read_tag_header(service.annotations).lower()
+    return any(header in map(str.lower, call.headers) for call in own)
 
 
 def _check_calls(service: InferenceService, mode: str, reader: Reader) -> str:
@@ -128,6 +99,6 @@ def _check_calls(service: InferenceService, mode: str, reader: Reader) -> str:
     gateway = in_cluster.find_gateway(service, reader, mode)
     if isinstance(gateway, Obstacle):
         return f"{gateway.remedy}, because {gateway.reason}"
-    if _calls_alias(service.raw, service, reader):
+    if is_in_transformer(service.raw, service):
         return ""
     return caller_edits.describe(transformer, service, reader)[0]

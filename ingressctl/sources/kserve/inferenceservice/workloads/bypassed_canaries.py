@@ -60,15 +60,11 @@ def list_causes(service: InferenceService, reader: Reader) -> dict[str, str]:
                 f"{subject} may bypass the split, on connections from before "
                 f"Service {alias} moved at {format_timestamp(moved)}"
             )
-        elif not in_cluster.has_alias(service, reader):  # a quota may refuse it
+        elif not stored_alias.find(service, reader):  # a quota may refuse it
             causes[CALLERS_MOVING] += ", which does not exist yet"
     if bypasses := list(split_bypass.find_bypasses(service, reader)):
         names = ", ".join(dict.fromkeys(bypass.caller for bypass in bypasses))
-        effect = (
-            "are not split"
-            if split_bypass.find_fallback_canary(service, reader)
-            else "reach no canary"
-        )
+        effect = "are not split" if any(item.canary for item in bypasses) else "reach no canary"
         causes["CallersNotSplit"] = f"requests from {names} {effect}: {bypasses[0].remedy}"
     elif service.entry == "predictor" and not split_bypass.is_address_split(service, reader):
         remedy = split_bypass.describe_remedy(service, reader)

@@ -19,7 +19,7 @@ from ingressctl.core.kinds import SERVICE
 from ingressctl.core.snapshot import Reader
 from ingressctl.sources.kserve.common import domain_templates, service_urls
 from ingressctl.sources.kserve.inferenceservice import service_ports
-from ingressctl.sources.kserve.inferenceservice.alias import in_cluster
+from ingressctl.sources.kserve.inferenceservice.alias import in_cluster, stored_alias
 
 _SETTING = re.compile(rf"""{PREDICTOR_HOST}[= ]+(?:"[^"]*"|'[^']*'|[^\s;&]+)""")
 
@@ -28,7 +28,7 @@ def describe(caller: Call, service: InferenceService, reader: Reader) -> tuple[s
     """Return the edit that moves a caller to the alias: in words, and as a command."""
     alias = in_cluster.get_route_name(service)
     words, command = _describe(caller, service, alias, "", reader)
-    if caller.kind == "mapping" and not in_cluster.has_alias(service, reader):
+    if caller.kind == "mapping" and not stored_alias.find(service, reader):
         # It would switch to a route that is new.
         words = f"apply the canary at 0% to create the alias, and then {words}"
     settings = reader.settings

@@ -18,14 +18,13 @@ from ingressctl.api.traffic import FULL_PERCENT
 from ingressctl.core import control_annotations
 from ingressctl.core.access import policy
 from ingressctl.core.calls import callers
-from ingressctl.core.kinds import DEPLOYMENT
 from ingressctl.core.model import MESH, Host, HostGroup, Route
 from ingressctl.core.provider import get_traits
 from ingressctl.core.provider_support.installed import suggest_providers
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.routing import mesh_proxies
 from ingressctl.core.snapshot import Reader
-from ingressctl.core.status import conditions, workload_progress
+from ingressctl.core.status import conditions
 from ingressctl.core.values import Value
 from ingressctl.finding_codes import codes
 from ingressctl.sources.kserve.common import (
@@ -35,7 +34,7 @@ from ingressctl.sources.kserve.common import (
     visibility,
 )
 from ingressctl.sources.kserve.inferenceservice import service_ports
-from ingressctl.sources.kserve.inferenceservice.alias import in_cluster
+from ingressctl.sources.kserve.inferenceservice.alias import alias_moves, in_cluster, stored_alias
 from ingressctl.sources.kserve.inferenceservice.alias.in_cluster import InClusterRouting
 from ingressctl.sources.kserve.inferenceservice.workloads import (
     caller_edits,
@@ -43,11 +42,11 @@ from ingressctl.sources.kserve.inferenceservice.workloads import (
 )
 
 TRANSFORMER = "the transformer"
-_ALL_CALLERS = "all callers of this cluster-local service"
+_ALL_CALLERS = "all callers in the cluster"
 
 
 class Bypass(Value, frozen=True):
-    """A caller whose requests never reach a canary, and the fix."""
+    """A caller whose requests all reach one version, and the fix."""
 
     caller: str
     remedy: str
@@ -55,6 +54,8 @@ class Bypass(Value, frozen=True):
     """The object that makes the calls, if it is known."""
     command: str = ""
     """The command that applies the remedy, if there is one."""
+    canary: str = ""
+    """The canary that gets all its requests, if the alias falls back to one."""
 
     @property
     def help(self) -> str:
@@ -73,6 +74,8 @@ class Bypass(Value, frozen=True):
             *dict.fromkeys((service.ref, self.ref or service.ref)),
             path="spec.canary",
             caller=self.caller,
+            version=f"canary {self.canary}" if self.canary else "the stable predictor",
+            effect="are not split" if self.canary else "never reach a canary",
             remedy=self.help,
         )
 
@@ -91,7 +94,8 @@ def find_total_bypass(service: InferenceService, reader: Reader) -> Bypass | Non
         "Standard", configuration.load_ingress(reader), reader
     )
     if _lacks_weights(provider, reader):
-        return Bypass("all callers", f"provider {provider} has no weights; {_suggest_providers()}")
+        remedy = suggest_providers(lambda other: bool(get_traits(other).in_cluster_split))
+        return Bypass("all callers", f"provider {provider} has no weights; {remedy}")
     bypasses = list(find_bypasses(service, reader))
     split = in_cluster.select(service, reader)
     if split.alias_gateway and in_cluster.is_named(service, reader):
@@ -125,7 +129,8 @@ def find_bypasses(service: InferenceService, reader: Reader) -> Iterator[Bypass]
     split = in_cluster.select(service, reader)
     is_private = service.spec.transformer is None and _is_cluster_local(service, reader)
     if is_private and not is_address_split(service, reader):
-        yield Bypass(_ALL_CALLERS, describe_remedy(service, reader))
+        canary = find_fallback_canary(service, reader)
+        yield Bypass(_ALL_CALLERS, describe_remedy(service, reader), canary=canary)
         return
     alias = in_cluster.get_route_name(service)
     known = list(_list_callers(service, reader))
@@ -138,7 +143,7 @@ def find_bypasses(service: InferenceService, reader: Reader) -> Iterator[Bypass]
     for caller in known:
         if bypass := _check_caller(caller, service, split, reader):
             yield bypass
-    is_announced = in_cluster.is_requested(service) or in_cluster.is_named(service, reader)
+    is_announced = in_cluster.is_announced(service, reader)
     if _has_only_kserves_address(service, reader) and not (known or is_announced):
         url = f"http://{domain_templates.format_internal_host(service, alias, reader)}"
         yield Bypass(
@@ -191,30 +196,29 @@ def is_address_split(service: InferenceService, reader: Reader) -> bool:
 
 
 def is_moving(service: InferenceService, reader: Reader) -> bool:
-    """Return whether the calls that the controller moves to the gateway have yet to arrive."""
-    if in_cluster.is_arriving(service, reader):
+    """Return whether the callers of the alias have yet to arrive at its gateway."""
+    split, has_moved = in_cluster.select(service, reader), in_cluster.has_moved(service, reader)
+    if not split.alias_gateway:
+        return False
+    is_new = not (split.is_confirmed or stored_alias.find(service, reader))
+    is_called = has_moved or in_cluster.is_announced(service, reader)
+    if is_called and (is_new or stored_alias.may_miss_gateway(service, reader)):
         return True
-    if not (reader.snapshot.is_live and "workloads" in reader.settings.write):
-        return False
-    has_transformer = service.spec.transformer is not None
-    component = "transformer" if has_transformer else ""
-    if not in_cluster.resolve_service_name(service, component, "", reader):
-        return False
     known = [caller for caller in _list_callers(service, reader) if not caller.host]
-    name = service.object_name("transformer") if has_transformer else ""
-    transformer = reader.get(Ref(*DEPLOYMENT, service.namespace, name)) if name and known else None
-    if not (transformer if has_transformer else "address" in service.status):
+    component = "transformer" if service.spec.transformer is not None else ""
+    is_managed = "workloads" in reader.settings.write and bool(known or not component)
+    is_sent = is_managed and bool(in_cluster.resolve_service_name(service, component, "", reader))
+    if component:
+        is_sent = is_sent or stored_alias.is_in_transformer(service.raw, service)
+        running = alias_moves.iter_running(service, component, reader) if is_sent else ()
+        return not all(stored_alias.is_in_transformer(pod, service) for pod in running)
+    if not (is_sent and "address" in service.status):
         return False
-    if not in_cluster.has_moved(service, reader):
-        return True
-    # Only the update that moves a caller counts, and not a later one.
-    if not read_move(service):
-        return False
-    if transformer:
-        return workload_progress.may_serve_earlier_template(transformer)
+    # Only the update that moves a graph counts, and not a later one.
     alias = in_cluster.get_route_name(service)
-    graphs = (reader.get(caller.ref) for caller in known if caller.kind == "graph")
-    return any(used_backends.is_router_moving(obj, alias, reader) for obj in graphs if obj)
+    graphs = (reader.get(call.ref) for call in known if call.kind == "graph" and read_move(service))
+    moving = (used_backends.is_router_moving(obj, alias, reader) for obj in graphs if obj)
+    return not has_moved or any(moving)
 
 
 def read_move(service: InferenceService) -> str:
@@ -255,14 +259,6 @@ def _with_canary(service: InferenceService) -> InferenceService:
     return service.with_raw({**service.raw, "status": {**service.status, "canaryStatuses": []}})
 
 
-def _suggest_providers() -> str:
-    """Return the advice to use a provider that splits in-cluster calls.
-
-    A provider that splits only public requests would leave the same problem.
-    """
-    return suggest_providers(lambda provider: bool(get_traits(provider).in_cluster_split))
-
-
 def _lacks_weights(name: str, reader: Reader) -> bool:
     return name in reader.providers and "weights" not in reader.providers[name].capabilities
 
@@ -292,7 +288,10 @@ def _check_caller(
         return None
     subject = caller.describe(service.ref)
     if split.gateway is None:
-        return Bypass(subject, describe_remedy(service, reader), caller.ref)
+        is_moved = not caller.host and in_cluster.has_moved(service, reader)
+        is_on_alias = split.is_kept and (is_moved or caller.target == stored_alias.get_ref(service))
+        canary = find_fallback_canary(service, reader) if is_on_alias else ""
+        return Bypass(subject, describe_remedy(service, reader), caller.ref, canary=canary)
     if caller.is_component and split.has_mesh_route and has_proxy(service, caller, reader):
         name = in_cluster.get_mesh_route_name(service, has_alias=True)
         return Bypass(subject, f"check that the mesh accepts route {name}", caller.ref)

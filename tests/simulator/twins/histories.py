@@ -11,6 +11,7 @@ from tests.simulator.comparisons import COMPARE
 SETUPS = ("beside-Knative", "alone-Standard", "alone-Knative", "beside-Knative", "alone-Standard")
 RARE_SETUP = "beside-Standard"
 MAX_REPLICAS = 12
+SETTLE_SECONDS = 420
 GATE = {"name": "quality", "query": "vector(0)", "max": 1}
 LADDERS = (
     ((10, "30s"), (50, "90s"), (100, "0s")),
@@ -102,6 +103,10 @@ def draw_staged(seed):
     if stage == "Comparing":
         plan["compare"] = COMPARE
     delay = random.choice((0, 0, 3, 20, 70))
+    if stage == "Promoting" and history.setup == "alone-Knative":  # only a known model has it
+        history.events.append(Event(1500 + 2 * history.load_seconds, "revert"))
+    elif stage == "Promoting" and history.setup.endswith("Standard"):  # `finish` promotes later
+        stage, delay = "Succeeded", delay + SETTLE_SECONDS
     if history.setup != RARE_SETUP and random.random() < 0.35:
         _shrink_to_only_pod(history, random)
     elif random.random() < 0.5:

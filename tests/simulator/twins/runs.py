@@ -21,11 +21,11 @@ from tests.simulator.invariants import ViolationError
 from tests.simulator.manifests import SERVICE
 from tests.simulator.pods import NEVER
 from tests.simulator.twins import excuses
-from tests.simulator.twins.histories import UNSTARTABLE, Event
+from tests.simulator.twins.histories import SETTLE_SECONDS, UNSTARTABLE, Event
 from tests.simulator.twins.traffic import SLOW, TICK_SECONDS, Traffic
 
 WARM_UP_SECONDS, FAULT_SECONDS = 120, 100
-SETTLE_SECONDS, QUIET_SECONDS = 420, 1200
+QUIET_SECONDS = 1200
 MAX_STALL_SECONDS, MAX_REMEDIES = 1400, 6
 """A rollout that stands still for longer than its longest pause must name a remedy."""
 MAX_WRITES_PER_TICK = 300

@@ -32,7 +32,7 @@ OLD_MODEL_GAINS_TRAFFIC = define(
 the new pods, so the old model answers the additional requests.
 
 Example: A promotion copies the canary's model to `spec.predictor` and removes the canary. KServe
-deletes the canary at once, and the old model has 100% while the new one loads.
+alone deletes the canary at once, and the old model has 100% while the new one loads.
 
 Fix: Make two edits. Change the model and keep the percentages. Once the new pods are ready, move
 the traffic.
@@ -47,9 +47,9 @@ BACKEND_DELETED_BEFORE_ROUTE = define(
     "{remedy}",
 )
 """Cause: KServe deletes a canary or a former predictor before it updates the routes. Beside KServe,
-ingressctl usually moves the route first, but nothing enforces that order.
+ingressctl's webhook keeps a removed canary until its traffic has left, but not a former predictor.
 
-Example: A canary at 50% is removed from `spec.canary`.
+Example: On KServe alone, a canary at 50% is removed from `spec.canary`.
 
 Fix: Move the traffic away in one edit, and remove the backend in the next. If KServe writes the
 routes and gives canaries no traffic, keep the predictor's name instead.

@@ -320,13 +320,18 @@ def test_status_names_the_istio_default_that_envoy_cannot_use(path):
     assert f"from Istio's {default}" in done.err
 
 
-def test_a_promotion_beside_kserve_takes_three_edits(path):
-    assert "copies the model" in canary(path, "promote blue --beside kserve").err
+def test_a_promotion_beside_kserve_takes_one_edit(path):
+    assert "several edits" not in canary(path, "promote blue --beside kserve").err
+    assert path.read_text() == PROMOTED
+
+
+def test_a_promotion_on_kserve_alone_takes_three_edits(path):
+    assert "copies the model" in canary(path, "promote blue --setup kserve").err
     assert path.read_text() == STANDARD.replace("iris/1", "iris/2")
     assert "has the same model as blue" in canary(path, "abort blue --dry-run").err
-    assert "gives the canary 0%" in canary(path, "promote blue --beside kserve").err
+    assert "gives the canary 0%" in canary(path, "promote blue --setup kserve").err
     assert "trafficPercent: 0" in path.read_text()
-    assert "promoted blue" in canary(path, "promote blue --beside kserve").out
+    assert "promoted blue" in canary(path, "promote blue --setup kserve").out
     assert path.read_text() == PROMOTED
 
 

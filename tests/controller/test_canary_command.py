@@ -177,24 +177,24 @@ async def test_watch_prints_changes_until_interrupted(kubeconfig, cli):
 
 
 @pytest.mark.slow
-async def test_beside_kserve_a_canary_stays_until_the_predictor_has_its_model(
+async def test_on_kserve_alone_a_canary_stays_until_the_predictor_has_its_model(
     server, kubeconfig, cli, monkeypatch
 ):
     monkeypatch.setattr(promotion, "PROPAGATION_SECONDS", 0)
     async with running_replica(kubeconfig):
         assert (await cli(f"{WAIT} 30s")).code == 0
-    stalled = await cli("canary m promote --beside kserve --timeout 3s")
+    stalled = await cli("canary m promote --setup kserve --kserve-release 0.21 --timeout 3s")
     assert (stalled.code, get_weight(server)) == (3, 10)
     assert server.get(SERVICE, "m")["spec"]["predictor"]["model"]["storageUri"] == "s3://2"
     async with running_replica(kubeconfig):
         assert (await cli(f"{WAIT} 30s")).code == 0
     for _ in range(2):  # the second run finds the canary at 0% already
-        undrained = await cli("canary m promote --beside kserve --timeout 3s")
+        undrained = await cli("canary m promote --setup kserve --kserve-release 0.21 --timeout 3s")
         assert (undrained.code, get_weight(server)) == (3, 0)
         assert "the routes still send traffic" in undrained.err
     # Start the controller only once the command has read the routes, or it may drain them first.
     watches = server.counts["watch", "httproutes"]
-    promoting = asyncio.ensure_future(cli("canary m promote --beside kserve"))
+    promoting = asyncio.ensure_future(cli("canary m promote --setup kserve --kserve-release 0.21"))
     await eventually("watching", lambda: server.counts["watch", "httproutes"] > watches)
     async with running_replica(kubeconfig):
         done = await promoting
@@ -203,11 +203,11 @@ async def test_beside_kserve_a_canary_stays_until_the_predictor_has_its_model(
     assert "canary" not in server.get(SERVICE, "m")["spec"]
 
 
-async def test_beside_kserve_a_crash_ends_the_promotion(server, cli, monkeypatch):
+async def test_on_kserve_alone_a_crash_ends_the_promotion(server, cli, monkeypatch):
     failures = [RootCause(Ref("", "Pod", "a", "new-x"), "CrashLoopBackOff", "no model")]
     monkeypatch.setattr(Description, "list_update_failures", lambda _: iter(failures))
     monkeypatch.setattr(promotion.ClusterPromotion, "_get_generation", lambda *_: object())
-    done = await cli("canary m promote --beside kserve --timeout 30s")
+    done = await cli("canary m promote --setup kserve --kserve-release 0.21 --timeout 30s")
     assert (done.code, get_weight(server)) == (3, 10), done.err
     assert "Pod a/new-x: CrashLoopBackOff" in done.err
     assert "restore the earlier spec.predictor" in done.err

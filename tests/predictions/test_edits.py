@@ -168,9 +168,13 @@ def test_a_weight_change_restarts_nothing_and_warns_of_nothing(preview, setup):
 
 
 @both_setups
-def test_a_promotion_in_one_edit_warns_and_the_advised_steps_do_not(preview, setup):
+def test_a_promotion_in_one_edit_warns_only_on_kserve_alone(preview, setup):
     start, end = with_canary(50), service(uri="gs://m/2")
-    assert preview(setup, "Standard", [start], [end]).kserve_codes == {"IC7402", "IC7403"}
+    codes = {"IC7402", "IC7403"} if setup == "kserve" else set()
+    assert preview(setup, "Standard", [start], [end]).kserve_codes == codes
+    assert preview(setup, "Standard", [start], [service()]).kserve_codes == codes - {"IC7402"}
+    other = service(uri="gs://m/3")
+    assert preview(setup, "Standard", [start], [other]).kserve_codes == codes | {"IC7402"}
     steps = [start, with_canary(50, stable="gs://m/2"), with_canary(0, stable="gs://m/2"), end]
     for before, after in pairwise(steps):
         assert preview(setup, "Standard", [before], [after]).kserve_codes == set()

@@ -44,6 +44,8 @@ class Api(Storage):
         """The seconds by which this server's clock is ahead of the controller's."""
         self.intercept = lambda _: None
         """Called before each write of the controller. It may raise ApiStatusError."""
+        self.mutate_service = lambda obj, *_: obj
+        """The webhook that sees the controller's patches of InferenceServices."""
         self._loop = loop
         self._uids = itertools.count(1)
         self._by_kind = defaultdict(dict)
@@ -110,6 +112,8 @@ class Api(Storage):
             return self.apply(kind, info.key, body, manager, force="force" in query)[0]
         patched = merge_patch(self.get(info.key), body)
         patched["metadata"]["resourceVersion"] = body.get("metadata", {}).get("resourceVersion")
+        if kind.kind == "InferenceService" and not info.subresource:
+            patched = self.mutate_service(patched, self.get(info.key), manager)
         return self.update(kind, info.key, patched, manager, info.subresource)
 
     def _create_uid(self):

@@ -4,6 +4,7 @@ import msgspec
 import pytest_asyncio
 
 from ingressctl.api.formats.merge_patch import apply_merge_patch
+from ingressctl.api.kserve import held_canaries
 from ingressctl.api.kserve.pins import route_pins
 from ingressctl.api.kserve.route_labels import SERVICE_LABEL
 from ingressctl.core.settings import Settings
@@ -95,3 +96,40 @@ async def test_a_canary_gets_the_empty_fields_that_kserve_stores(beside):
     stored = build(name="", resources={})
     assert await beside.mutate(build(), service(), "/mutate-canaries") == stored
     assert await beside.mutate(build(name=""), stored, "/mutate-canaries") == build(name="")
+
+
+def build_split(*names):
+    """Return a stored service whose canaries are ready, and were applied by a deployer."""
+    obj = service()
+    obj["metadata"]["annotations"] = {"serving.kserve.io/deploymentMode": "Standard"}
+    fields = {"f:spec": {"f:predictor": {}, **({"f:canary": {}} if names else {})}}
+    obj["metadata"]["managedFields"] = [
+        {"manager": "deployer", "operation": "Apply", "fieldsV1": fields}
+    ]
+    model = {"modelFormat": {"name": "sklearn"}, "name": "", "storageUri": "s3://m/1"}
+    obj["spec"] = {"predictor": {"model": model}}
+    entries = [
+        {"trafficPercent": 20, "predictor": {"name": name, "model": model | {"storageUri": uri}}}
+        for name, uri in ((name, f"s3://m/{name}") for name in names)
+    ]
+    status = {"canaryStatuses": [{"name": name, "ready": True} for name in names]}
+    return {**held_canaries.with_entries(obj, entries), "status": status}
+
+
+async def test_a_removed_canary_is_held_and_stays_the_deployers(beside):
+    old = build_split("blue")
+    revert = {**build_split(), "status": old["status"]}
+    held = await beside.mutate(revert, old, "/mutate-canaries")
+    assert held_canaries.map_held(held)["blue"]["trafficPercent"] == 0
+    assert held["metadata"]["managedFields"] == old["metadata"]["managedFields"]
+    assert await beside.mutate(revert, held, "/mutate-canaries", dryRun=True) == held
+    assert await beside.mutate(revert, {**old, "status": {}}, "/mutate-canaries") == revert
+
+
+async def test_the_controller_can_release_only_a_held_canary(beside):
+    old = build_split("blue", "green")
+    held = await beside.mutate(build_split("blue"), old, "/mutate-canaries")
+    assert list(held_canaries.map_held(held)) == ["green"]
+    request = {**held, "status": {"annotations": {held_canaries.RELEASE_ANNOTATION: "blue,green"}}}
+    released = await beside.mutate(request, held, "/mutate-canaries")
+    assert list(held_canaries.map_entries(released)) == ["blue"]

@@ -1,4 +1,4 @@
-"""Promote a Standard-mode canary in several edits, where KServe runs the workloads.
+"""Promote a Standard-mode canary in several edits, where KServe runs alone.
 
 KServe deletes a canary as soon as the spec drops it. After a single edit, the old model would
 therefore get the canary's share until the predictor's new pods are ready.

@@ -1,6 +1,7 @@
 """The webhooks that default and validate the sources' kinds and the ConfigMaps."""
 
-from collections.abc import Collection, Mapping, Sequence
+from collections.abc import Callable, Collection, Mapping, Sequence
+from datetime import UTC, datetime
 
 from ingressctl import __version__
 from ingressctl.api.admission import canary_fields
@@ -38,7 +39,9 @@ class ResourceWebhooks:
         namespaces: Collection[str],
         references: ReferenceFetcher | None = None,
         recorder: EventRecorder | None = None,
+        now: Callable[[], datetime] = lambda: datetime.now(UTC),
     ) -> None:
+        self._now = now
         self._recorder = recorder
         self._references = references
         self._cache = cache
@@ -76,11 +79,12 @@ class ResourceWebhooks:
         return self._respond(request, replace(decision, warnings=(*typos, *decision.warnings)))
 
     async def mutate_canaries(self, request: AdmissionRequest) -> AdmissionResponse:
-        """Add the fields without which KServe's CRD rejects a canary."""
+        """Add the fields without which KServe's CRD rejects a canary, and hold removed ones."""
         obj = request.obj
         if not self._is_managed(obj, request.old) or admission_review.check_limits(obj):
             return AdmissionResponse()
         stored = canary_fields.complete_like_kserve(obj)
+        stored = decisions.hold_canaries(stored, request.old, self._read_cache(), self._now())
         return AdmissionResponse(patch=tuple(json_patch.diff(obj, stored)))
 
     async def mutate_traffic(self, request: AdmissionRequest) -> AdmissionResponse:

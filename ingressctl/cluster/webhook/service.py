@@ -98,7 +98,13 @@ class AdmissionService:
         config = self._config
         references = ReferenceFetcher(client, config.sources, config.namespaces)
         resources = ResourceWebhooks(
-            self._cache, config.providers, config.sources, config.namespaces, references, recorder
+            self._cache,
+            config.providers,
+            config.sources,
+            config.namespaces,
+            references,
+            recorder,
+            client.now,
         )
         webhooks: dict[str, Webhook] = {
             "/mutate": resources.mutate,

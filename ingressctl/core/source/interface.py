@@ -154,6 +154,8 @@ class Admission(Record, kw_only=True):
     """Returns a value that two versions share if an edit to one is also a return to the other."""
     hold_traffic: Callable[[Raw, Raw, Reader], Raw] | None = None
     """Returns the Knative Service to store, given another writer's update and the stored one."""
+    hold_canaries: Callable[[Raw, Raw, Reader, datetime], Raw] | None = None
+    """Returns the object to store, with the removed canaries that another controller must keep."""
     check_configuration: Callable[[Raw, Reader], Iterable[Finding]] | None = None
     """Checks inferenceservice-config for the webhook. Errors deny the change."""
     rollouts: RolloutAdmission | None = None

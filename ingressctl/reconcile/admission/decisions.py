@@ -8,6 +8,7 @@ and deleted.
 import re
 from collections import Counter
 from collections.abc import Iterable, Iterator
+from datetime import datetime
 from itertools import islice
 
 import orjson
@@ -159,6 +160,14 @@ def hold_traffic(obj: Raw, old: Raw, reader: Reader) -> Raw:
     if hold is None or not reader.settings.selector.selects(labels_of(obj)):
         return obj
     return obj if admission_review.check_limits(obj) else hold(obj, old, reader)
+
+
+def hold_canaries(obj: Raw, old: Raw | None, reader: Reader, now: datetime) -> Raw:
+    """Return the service to store, so that KServe keeps a removed canary while it has traffic."""
+    hold = registry.BY_KIND[kind_of(obj)].admission.hold_canaries
+    if hold is None or old is None or admission_review.check_limits(old):
+        return obj
+    return hold(obj, old, reader, now)
 
 
 def list_references(obj: Raw, old: Raw | None, reader: Reader) -> list[Ref]:

@@ -62,6 +62,7 @@ from ingressctl.sources.kserve.pods import ca_bundle, names
 
 if TYPE_CHECKING:
     from ingressctl.sources.kserve.canary_edits import actions as canary_actions
+    from ingressctl.sources.kserve.canary_edits import removals as canary_removals
     from ingressctl.sources.kserve.common import additional_hosts, model_host_route
     from ingressctl.sources.kserve.edit_rules import rules as edit_rules
     from ingressctl.sources.kserve.inferencegraph import claims as graph_claims
@@ -77,6 +78,7 @@ if TYPE_CHECKING:
     from ingressctl.sources.kserve.rollouts.pinned_routes import prediction
 else:
     canary_actions = DeferredModule("ingressctl.sources.kserve.canary_edits.actions")
+    canary_removals = DeferredModule("ingressctl.sources.kserve.canary_edits.removals")
     additional_hosts = DeferredModule("ingressctl.sources.kserve.common.additional_hosts")
     model_host_route = DeferredModule("ingressctl.sources.kserve.common.model_host_route")
     graph_claims = DeferredModule("ingressctl.sources.kserve.inferencegraph.claims")
@@ -274,6 +276,7 @@ INFERENCE_SERVICE = Source(
         find_harms=edit_rules.find_harms,
         is_return=edit_rules.is_return,
         identify_spec=edit_rules.identify_version,
+        hold_canaries=canary_removals.hold,
         hold_traffic=knative_traffic.hold_kserve_update,
         check_configuration=configuration.check_kserve_config,
     ),

@@ -69,14 +69,31 @@ def _is_equal(*values):
     return BoolType(first == second)
 
 
+def _build_request(obj, old, manager):
+    review = build_review(obj, old, options={"fieldManager": manager})
+    return messages.decode_request(json.dumps(review).encode())[1]
+
+
 class Webhooks(ResourceWebhooks):
     """The real handlers, which read the simulated cluster in place of their cache."""
 
     def __init__(self, cluster, *arguments):
         installation = cluster.installation
         cache = SimpleNamespace(settings=installation.settings, misconfigured=False)
-        super().__init__(cache, installation.providers, registry.SOURCES, ())
+        super().__init__(cache, installation.providers, registry.SOURCES, (), now=cluster.api.now)
         self._cluster, self._objects = cluster, render(*arguments)
+        cluster.api.mutate_service = self._mutate_own_write
+
+    def _mutate_own_write(self, obj, old, manager):
+        """Call the webhook for canaries while the loop runs. Its handler never suspends."""
+        called = list_called(self._objects, "inferenceservices", obj, old, manager)
+        if not any(webhook["name"].startswith("canary-fields") for webhook in called):
+            return obj
+        try:
+            self.mutate_canaries(_build_request(obj, old, manager)).send(None)
+        except StopIteration as stop:
+            return apply_patch(obj, stop.value.patch)
+        raise AssertionError("the handler has suspended")
 
     def admit(self, obj, manager="kustomize-controller"):
         """Return the InferenceService to store. Raises DeniedError."""
@@ -91,8 +108,7 @@ class Webhooks(ResourceWebhooks):
         return obj
 
     def _call(self, path, obj, old, manager):
-        review = build_review(obj, old, options={"fieldManager": manager})
-        _, request = messages.decode_request(json.dumps(review).encode())
+        request = _build_request(obj, old, manager)
         response = self._cluster.loop.run_until_complete(getattr(self, _HANDLERS[path])(request))
         if response.denial:
             raise DeniedError(response.denial)

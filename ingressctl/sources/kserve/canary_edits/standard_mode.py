@@ -19,7 +19,7 @@ from ingressctl.finding_codes import codes
 from ingressctl.sources.kserve.canary_edits import overrides
 from ingressctl.sources.kserve.common import release_gaps
 from ingressctl.sources.kserve.inferenceservice.podspec import predictor_pod
-from ingressctl.sources.kserve.inferenceservice.workloads import split_bypass
+from ingressctl.sources.kserve.inferenceservice.workloads import held_handover, split_bypass
 from ingressctl.sources.kserve.pods import strategic_merge
 
 
@@ -130,14 +130,16 @@ def _name_stable_model(
 
 def _check_handover(edit: Edit, name: str, reader: Reader, *, is_copied: bool) -> Edit:
     """Ask for a promotion in stages if the controller would delete the canary at once."""
+    if held_handover.is_enabled(reader):
+        return edit
     hands_over = reader.settings.controller.workloads.hands_over_traffic
     if not (hands_over and reader.is_enabled(Switch.GRACEFUL_PROMOTION)):
         return replace(edit, staged_canary=name)
     if is_copied or "workloads" in reader.settings.write:
         return edit
     warning = (
-        f"if KServe runs the workloads, the old model gets the share of {name} until the new pods "
-        "are ready; with --setup kserve or beside, promote takes several edits: copy the model, "
+        f"if KServe runs alone, the old model gets the share of {name} until the new pods "
+        "are ready; with --setup kserve, promote takes several edits: copy the model, "
         "and remove the canary after that has rolled out; --against cluster detects the set-up"
     )
     return replace(edit, warnings=(*edit.warnings, warning))

@@ -16,7 +16,7 @@ from ingressctl.finding_codes import codes
 from ingressctl.sources.kserve.edit_rules import versions
 from ingressctl.sources.kserve.edit_rules.versions import Shares
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
-from ingressctl.sources.kserve.inferenceservice.workloads import split_bypass
+from ingressctl.sources.kserve.inferenceservice.workloads import held_handover, split_bypass
 from ingressctl.sources.kserve.rollouts import target
 
 
@@ -55,6 +55,13 @@ def check_shifts(before: ServiceScope, after: ServiceScope) -> Iterator[Finding]
     if not (after.is_standard and is_running) or controller.workloads.hands_over_traffic:
         return
     old, new = _compute_served_shares(before, after)
+    # The webhook keeps a removed canary until its traffic has left, and a promoted one its share.
+    for name in map(before.service.canary_name, before.service.canaries):
+        if name not in new and held_handover.can_hold(after):
+            predictor = after.service.object_name("predictor")
+            is_promoted = _name_model(before, name) == _name_model(after, predictor)
+            new[name] = min(old[name], new[predictor]) if is_promoted else 0
+            new[predictor] -= new[name]
     # If no running backend remains, the outage is much longer, and has a finding of its own.
     has_remaining_backend = any(new.get(name) for name in old)
     for name, share in old.items():

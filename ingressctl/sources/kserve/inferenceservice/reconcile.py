@@ -7,7 +7,7 @@ builds its workloads, and then through the routing phase. A rollout runs both wi
 from datetime import datetime
 from typing import TYPE_CHECKING
 
-from ingressctl.api.kserve import kserve_controller, rollouts
+from ingressctl.api.kserve import held_canaries, kserve_controller, rollouts
 from ingressctl.api.kserve.config import configmaps
 from ingressctl.api.kserve.inferenceservices import FieldTypeError, InferenceService
 from ingressctl.api.kserve.releases import Feature
@@ -53,6 +53,7 @@ from ingressctl.sources.kserve.inferenceservice.routing_phase import run_routing
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
 from ingressctl.sources.kserve.inferenceservice.status import restored_revisions
 from ingressctl.sources.kserve.inferenceservice.views import DISABLE_AUTO_UPDATE
+from ingressctl.sources.kserve.inferenceservice.workloads import held_handover
 
 if TYPE_CHECKING:
     from ingressctl.sources.kserve.rollouts import phase as rollout_phase
@@ -78,7 +79,10 @@ def reconcile(obj: Raw, *, reader: Reader, now: datetime) -> Outcome:
         outcome = _add_records(obj, _validate_and_build(obj, reader, now), reader)
     if settings.controller.drives_revisions and rollouts.has_plan_or_state(obj):
         outcome = _add_kserve_rollout(obj, outcome, reader, now)
-    return _record_served_spec(obj, outcome, reader) if reader.snapshot.is_live else outcome
+    if not reader.snapshot.is_live:
+        return outcome
+    outcome = held_handover.release(obj, outcome, reader, now)
+    return _record_served_spec(held_canaries.strip(obj), outcome, reader)
 
 
 def _add_records(obj: Raw, outcome: Outcome, reader: Reader) -> Outcome:

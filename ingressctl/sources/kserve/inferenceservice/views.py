@@ -6,6 +6,7 @@ alive, so `id(obj)` is a safe key.
 
 from contextlib import suppress
 
+from ingressctl.api.kserve import held_canaries
 from ingressctl.api.kserve.config.configmaps import ConfigError
 from ingressctl.api.kserve.inferenceservices import LEGACY_SUFFIX, InferenceService
 from ingressctl.api.kserve.releases import Feature
@@ -19,7 +20,9 @@ DISABLE_AUTO_UPDATE = "serving.kserve.io/disable-auto-update"
 
 def read(obj: Raw, reader: Reader) -> InferenceService:
     """Return the service as the cluster's controller understands it. Raises FieldTypeError."""
-    service, controller = get_view(obj, reader.snapshot), reader.settings.controller
+    controller = reader.settings.controller
+    obj = held_canaries.strip(obj) if controller.routes.reads_extensions else obj
+    service = get_view(obj, reader.snapshot)
     if controller.release is None:
         return service
     mode = ""

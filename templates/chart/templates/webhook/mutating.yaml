@@ -20,15 +20,21 @@ webhooks:
 {{- end }}
 {{- if $isBeside }}
 # Adds the fields that KServe's CRD requires of a canary. From 0.21, KServe's own webhook leaves
-# them out of most updates.
+# them out of most updates. It also keeps a removed canary until its traffic has left.
 {{ include "ingressctl.webhook.entry" (dict "root" . "name" "canary-fields" "path" "/mutate-canaries" "optional" true) }}
   rules:
   - {apiGroups: [serving.kserve.io], apiVersions: [v1beta1], resources: [inferenceservices], operations: [CREATE, UPDATE]}
   matchConditions:
   - name: has-canary
-    expression: has(object.spec) && has(object.spec.canary)
+    expression: >-
+      has(object.spec) &&
+      (has(object.spec.canary) || (oldObject != null && has(oldObject.spec) && has(oldObject.spec.canary)))
+  # The controller removes held canaries. If others remain, it asks the webhook to do so.
   - name: has-new-spec
-    expression: oldObject == null || !has(oldObject.spec) || object.spec != oldObject.spec
+    expression: >-
+      has(request.options.fieldManager) && request.options.fieldManager == 'ingressctl-inferenceservice'
+      ? has(object.status) && has(object.status.annotations) && 'ingressctl.dev/released-canaries' in object.status.annotations
+      : oldObject == null || !has(oldObject.spec) || object.spec != oldObject.spec
 {{- end }}
 {{- if $holdsTraffic }}
 # Keeps the traffic off an abandoned canary while KServe's next revision starts. Without a replica,

@@ -73,7 +73,7 @@ def add_component(
     *,
     replicas: int | None,
     runtime: Raw | None = None,
-) -> None:
+) -> Workload:
     """Add a component's objects and status. Raises ComponentError or InvalidNameError.
 
     `runtime` is the spec of a predictor's serving runtime.
@@ -103,6 +103,7 @@ def add_component(
     else:
         _add_knative_service(scope, result, work)
     model_status.update(scope, result, work)
+    return work
 
 
 def _add_tracing(scope: ServiceScope, component: str, raw: Raw, pod: ComponentPod) -> ComponentPod:

@@ -31,6 +31,7 @@ from ingressctl.sources.kserve.inferenceservice.workloads import (
     canary_updates,
     component_objects,
     handover,
+    held_handover,
     kserve_backends,
 )
 
@@ -50,10 +51,12 @@ def add(scope: ServiceScope, result: ComponentsResult, now: datetime) -> None:
         replicas = canaries.compute_stable_replicas(scope.service, serving, reader=scope.reader)
         raw = selected.written
     runtime = selected.choice.serves.spec if selected.choice else None
-    component_objects.add_component(
+    work = component_objects.add_component(
         scope, result, "predictor", pod, raw, replicas=replicas, runtime=runtime
     )
     _keep_former_predictor(scope, result, now)
+    if kserve_backends.is_enabled(scope):
+        held_handover.keep_promoted(scope, result, work)
 
 
 def list_ready_canaries(scope: ServiceScope, unbuilt: Container[str] = ()) -> tuple[Canary, ...]:

@@ -90,7 +90,7 @@ def list_private_tags(ingress: Raw, rules: Sequence[Rule], reader: Reader) -> fr
     if not reader.is_enabled(Switch.HIDE_PRIVATE_TAGS):
         return frozenset()
     copied = direct_mappings.list_copied_routes(ingress, reader)
-    routes = [(obj, ingresses.parse_rules(obj)) for obj in copied] or [(ingress, rules)]
+    routes = [(obj, ingresses.parse_rules(obj)) for obj in copied] or [(ingress, tuple(rules))]
     return frozenset(
         path.append_headers[TAG_HEADER]
         for route, route_rules in routes

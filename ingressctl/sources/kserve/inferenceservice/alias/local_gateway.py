@@ -233,7 +233,7 @@ def _share_listener(gateway: LocalGateway, own: Raw, other: Raw, reader: Reader)
     if kind_of(own) == ISTIO_GATEWAY:
         return _share_pods(own, other)
     addresses = reader.project(ref_of(other), _list_addresses) or set()
-    if addresses.intersection(reader.project(ref_of(own), _list_addresses) or ()):
+    if reader.project(ref_of(own), Bound(_has_any_address, addresses)):
         return True
     exposure = envoy_proxies.read_exposure(own, reader)
     selector = get_mapping(reader.get(gateway.service), "spec", "selector")
@@ -246,6 +246,10 @@ def _list_port_numbers(obj: Raw) -> set[str]:
     spec = get_mapping(obj, "spec")
     servers = (get_mapping(item, "port").get("number") for item in list_items(spec, "servers"))
     return set(map(str, (*servers, *(item.get("port") for item in list_items(spec, "listeners")))))
+
+
+def _has_any_address(obj: Raw, addresses: set[str]) -> bool:
+    return not addresses.isdisjoint(_list_addresses(obj))
 
 
 def _list_addresses(obj: Raw) -> set[str]:

@@ -38,8 +38,10 @@ class Violation(Record):
 
 
 def find(obj: Raw, features: Features) -> Iterator[Violation]:
-    """Yield the violations of a Service or Configuration. Raises WrongTypeError."""
-    template = Node(dict(obj)).get_child("spec").get_child("template")
+    """Yield the violations of a Revision, or of its template. Raises WrongTypeError."""
+    template = Node(dict(obj))
+    if obj.get("kind") != "Revision":
+        template = template.get_child("spec").get_child("template")
     for refusal in containers.validate_startup_probes(template.get_child("spec"), features):
         yield Violation(refusal, (1, 23, 0))
     for refusal in _validate_numbers(template.get_child("metadata").get_child("annotations")):

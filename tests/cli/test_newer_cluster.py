@@ -4,7 +4,7 @@ import yaml
 
 from tests.cli.cli_runner import run
 from tests.cli.knative_cluster import MAPPING, UPDATED, cluster, files  # noqa: F401
-from tests.cli.repository.test_knative_releases import controller
+from tests.cli.repository.knative_releases import controller
 
 # ruff: noqa: F811
 

@@ -16,7 +16,7 @@ from ingressctl.api.refs import ref_of
 from tests.access import builders
 from tests.kingress.builders import build
 from tests.simulator import installations
-from tests.simulator import test_tags_through_callers as manifests
+from tests.simulator import tagged_callers as manifests
 from tests.simulator.cluster import Cluster
 from tests.simulator.in_cluster_callers import ALIAS_HOST, read_bypass
 from tests.simulator.invariants import ViolationError

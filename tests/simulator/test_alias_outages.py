@@ -12,7 +12,7 @@ from ingressctl.core.status.route_status import RETURNED_ANNOTATION
 from tests import tiers
 from tests.predictions import releases
 from tests.simulator import alias_outages
-from tests.simulator import test_tags_through_callers as manifests
+from tests.simulator import tagged_callers as manifests
 from tests.simulator.alias_outages import build_manifests, start
 from tests.simulator.in_cluster_callers import ALIAS, ask, get_generation, read_bypass, read_status
 from tests.simulator.installations import ROUTER_IMAGE

@@ -3,29 +3,14 @@
 import pytest
 
 from ingressctl.api.kserve.rollouts import read_progress
-from ingressctl.core.source.canary_edits import CanaryError, Request
-from ingressctl.sources.kserve.canary_edits import actions
+from ingressctl.core.source.canary_edits import CanaryError
 from tests.simulator.admitted_edits import Team, build_canary, build_model, build_service, start
 from tests.simulator.gitops.history import LOAD_SECONDS, Platform
 from tests.simulator.harmful_edits import BAD, CHECKED, HARMS, SLOW, V1, V2
 from tests.simulator.manifests import PREREQUISITES
+from tests.simulator.returns import QUICK, abort, list_reached, promote_v2, serve
 
-HOST = "m-team-a.example.com"
-
-QUICK = {"steps": [{"weight": 30, "pause": "10s"}, {"weight": 100}]}
 ESCAPES = [harm for harm, (_, old, _, _) in HARMS.items() if "rollout" in str(old["metadata"])]
-
-
-def list_reached(cluster):
-    return {answer.text for answer in cluster.network.send(HOST)}
-
-
-def serve(cluster, seconds):
-    """Let time pass under load, which keeps the pods of a retired revision for a minute."""
-    for _ in range(seconds):
-        cluster.run(1)
-        for ref in filter(None, (answer.deployment for answer in cluster.network.send(HOST))):
-            cluster.autoscaler.wake(ref.namespace, ref.name.removesuffix("-deployment"))
 
 
 @pytest.mark.parametrize("harm", HARMS)
@@ -84,14 +69,6 @@ def test_a_new_plan_checks_a_model_that_was_reverted_before(pinned):
     assert list_reached(pinned.cluster) == {"v1", "v2"}
 
 
-def promote_v2(team):
-    team.deploy(build_service(V1, QUICK, "Knative"))
-    team.cluster.pods.start_seconds.update(v1=LOAD_SECONDS)
-    team.cluster.apply(build_service(V2, QUICK, "Knative"))
-    serve(team.cluster, 45)
-    assert (list_reached(team.cluster), read_progress(team.stored).stage) == ({"v2"}, "Succeeded")
-
-
 def assert_returns_at_once(team):
     promote_v2(team)
     team.cluster.apply(build_service(V1, QUICK, "Knative"))
@@ -109,12 +86,6 @@ def test_a_revert_returns_to_the_pods_that_still_run_beside_kserve(pinned):
 def test_a_revert_returns_to_the_pods_that_still_run():
     with start() as team:
         assert_returns_at_once(team)
-
-
-def abort(team):
-    request = Request("abort", (), "", "")
-    edit = actions.apply(team.stored, request, stored=team.stored, reader=team.reader)
-    team.cluster.api.set_status(team.stored, edit.obj["status"], "ingressctl-canary")
 
 
 def test_an_abort_undoes_a_promotion_for_good(pinned):

@@ -17,7 +17,7 @@ from tests.simulator.gitops.history import Platform
 from tests.simulator.harmful_edits import AT_8080, SLOW, V1, V2
 from tests.simulator.manifests import PREREQUISITES
 from tests.simulator.pods import NEVER
-from tests.simulator.test_returns import HOST, abort, list_reached, promote_v2, serve
+from tests.simulator.returns import HOST, abort, list_reached, promote_v2, serve
 
 STATUS_OF_0_14 = json.loads(Path(__file__).with_name("status_of_0_14.json").read_text())
 """What that release stored after `OLD_SPECS`, without its record of models."""

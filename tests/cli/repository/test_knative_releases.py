@@ -4,19 +4,11 @@ import pytest
 
 from tests.cli.cli_runner import run
 from tests.cli.repository.files import ALL, commit, ksvc, obj, write
+from tests.cli.repository.knative_releases import controller
 
 GATE = ("check", *ALL, "--against", "git:HEAD", "--prune", "--setup", "kserve")
 OFFLINE = (*ALL, "--against", "none", "--setup", "kserve")
 DIRECT = "domainmapping-direct-route-traffic"
-
-
-def controller(version, image="", registry="registry.example.com"):
-    container = {"name": "controller", "image": f"{registry}/controller@sha256:{image or version}"}
-    spec = {"template": {"spec": {"containers": [container]}}}
-    deployment = obj("apps/v1", "Deployment", "controller", "knative-serving", spec=spec)
-    labels = {"app.kubernetes.io/name": "knative-serving", "app.kubernetes.io/version": version}
-    deployment["metadata"]["labels"] = labels
-    return deployment
 
 
 def app(annotations=None, **container):

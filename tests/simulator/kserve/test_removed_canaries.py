@@ -12,7 +12,7 @@ from tests.simulator.gitops.webhooks import Webhooks
 from tests.simulator.kserve.cluster import KServeCluster
 from tests.simulator.manifests import PREREQUISITES
 from tests.simulator.pods import NEVER
-from tests.simulator.test_tags_through_callers import TRANSFORMER, build, measure, model
+from tests.simulator.tagged_callers import TRANSFORMER, build, measure, model
 
 pytestmark = pytest.mark.skipif(not shutil.which("helm"), reason="helm is not on the PATH")
 

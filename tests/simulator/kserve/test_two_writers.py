@@ -11,7 +11,7 @@ from ingressctl.core.status.route_status import READY_ANNOTATION, STATUS_ANNOTAT
 from tests.simulator.kserve.cluster import KServeCluster
 from tests.simulator.kserve.controller import MANAGER
 from tests.simulator.manifests import PREREQUISITES
-from tests.simulator.test_tags_through_callers import measure, service
+from tests.simulator.tagged_callers import measure, service
 
 CONFIG = Ref(*CONFIG_MAP, "kserve", "inferenceservice-config")
 RULES = {"VirtualService": "http", "HTTPRoute": "rules"}

@@ -26,6 +26,8 @@ ADMISSION_ONLY = {
     "Spec": {"tracing"},
     "Metadata": set(),
 }
+ROUTER_ONLY = {graph_view.TAG_FILTERS}
+"""The controller adds this to the graph that routers mount. No user writes it."""
 GRAPH_PAIRS: list[tuple[type[msgspec.Struct], type[BaseModel]]] = [
     (getattr(graph_view, name), getattr(graph_model, name))
     for name in ("Retries", "Fallback", "Step", "Node", "RouterTimeouts", "Spec")
@@ -58,7 +60,7 @@ def test_struct_and_admission_model_have_the_same_fields(
 ) -> None:
     only = set() if (quick, full) in GRAPH_PAIRS else ADMISSION_ONLY[quick.__name__]
     assert set(full.model_fields) - set(quick.__struct_fields__) == only
-    assert set(quick.__struct_fields__) <= set(full.model_fields)
+    assert set(quick.__struct_fields__) - ROUTER_ONLY <= set(full.model_fields)
 
 
 @pairs
@@ -68,7 +70,8 @@ def test_struct_and_admission_model_have_the_same_types(
     (ours,), definitions = msgspec.json.schema_components([quick], ref_template="#/$defs/{name}")
     ours = definitions[ours["$ref"].rpartition("/")[2]]
     theirs = full.model_json_schema()
-    for name, schema in ours["properties"].items():
+    for name in ours["properties"].keys() - ROUTER_ONLY:
+        schema = ours["properties"][name]
         assert json_type(schema, definitions) == json_type(
             theirs["properties"][name], theirs.get("$defs", {})
         ), name

@@ -89,7 +89,7 @@ def collect_rows(
         if not current[-1]:
             return
         if compared:
-            released.append(run(benchmark, releases.ensure_checkout(releases.LATEST)))
+            released.append(run(benchmark, releases.ensure_checkout(releases.BENCHMARKED)))
     for key, label, unit, limit in benchmark.rows:
         earlier = [figures[key] for figures in released if key in figures and key in compared]
         if key.endswith(limits.TO_RELEASE):
@@ -100,7 +100,7 @@ def collect_rows(
 
 def print_rows(rows: Iterable[ResultRow]) -> None:
     """Print the results of one benchmark."""
-    columns = ("figure", "median", "min - max", "unit", releases.LATEST_VERSION, "limit", "")
+    columns = ("figure", "median", "min - max", "unit", releases.BENCHMARKED_VERSION, "limit", "")
     table = Table(*columns, box=None, pad_edge=False)
     for row in rows:
         table.add_row(

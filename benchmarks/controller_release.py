@@ -34,7 +34,7 @@ def main() -> None:
 
 def compare(size: int, commits: list[str]) -> Figures:
     """Return the figures, and their ratios to the latest release's. Raises UnavailableError."""
-    checkouts = [releases.ROOT, *map(releases.ensure_checkout, (releases.LATEST, *commits))]
+    checkouts = [releases.ROOT, *map(releases.ensure_checkout, (releases.BENCHMARKED, *commits))]
     for checkout in checkouts:
         releases.compile_package(checkout)
     with bench.start_cluster() as bed:

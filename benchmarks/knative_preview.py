@@ -53,7 +53,7 @@ def write_inputs(folder: Path, count: int) -> dict[str, list[str]]:
 
 def run(count: int) -> dict[str, float]:
     """Take all measurements. Raises UnavailableError."""
-    released = releases.ensure_checkout(releases.LATEST)
+    released = releases.ensure_checkout(releases.BENCHMARKED)
     for checkout in (released, releases.ROOT):
         releases.compile_package(checkout)
     with tempfile.TemporaryDirectory() as name:

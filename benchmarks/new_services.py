@@ -39,7 +39,7 @@ def main() -> None:
 
 def compare(size: int) -> Figures:
     """Measure both versions and the floor. Raises UnavailableError."""
-    released, _ = run_version(releases.ensure_checkout(releases.LATEST), size)
+    released, _ = run_version(releases.ensure_checkout(releases.BENCHMARKED), size)
     current, objects = run_version(releases.ROOT, size)
     with setup.start_cluster() as bed:
         lowest = asyncio.run(measure(bed, {}, size, partial(time_replay, objects=objects)))

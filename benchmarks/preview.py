@@ -97,7 +97,7 @@ def measure_readme_ratio(released: Path) -> float:
 
 def run(count: int) -> dict[str, float]:
     """Take all measurements. Raises UnavailableError."""
-    released = releases.ensure_checkout(releases.LATEST)
+    released = releases.ensure_checkout(releases.BENCHMARKED)
     for checkout in (released, releases.ROOT):
         releases.compile_package(checkout)
     compared = ("one", "edit", *_SLOW_CASES)

@@ -103,7 +103,7 @@ def measure(checkout: Path, repository: Path) -> float:
 
 def run(files: int) -> dict[str, float]:
     """Take all measurements. Raises UnavailableError."""
-    released = releases.ensure_checkout(releases.LATEST)
+    released = releases.ensure_checkout(releases.BENCHMARKED)
     for checkout in (released, releases.ROOT):
         releases.compile_package(checkout)
     with tempfile.TemporaryDirectory() as name:

@@ -43,7 +43,7 @@ class Cluster:
 
 def main() -> None:
     """Measure both releases and print the ratios."""
-    size, previous = int(sys.argv[1]), releases.ensure_checkout(releases.LATEST)
+    size, previous = int(sys.argv[1]), releases.ensure_checkout(releases.BENCHMARKED)
     releases.compile_package(previous)
     clusters = (
         Cluster(releases.ROOT, size),

@@ -26,7 +26,7 @@ def compare(router: tuple[int, int], base: tuple[int, int], connections: int) ->
 
 def measure() -> dict[str, float]:
     """Run all routers in front of one stub."""
-    released = releases.ensure_checkout(releases.LATEST)
+    released = releases.ensure_checkout(releases.BENCHMARKED)
     with run_module("benchmarks.router.stub", str(SIZE), "0", stdout=subprocess.PIPE) as stub:
         assert stub.stdout is not None
         port = int(stub.stdout.readline())

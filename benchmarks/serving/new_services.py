@@ -33,7 +33,7 @@ def main() -> None:
 def compare(size: int) -> Figures:
     """Measure both versions. Raises UnavailableError."""
     isolation.enter(stacks.CLUSTER_PROGRAMS)
-    released = run_version(releases.ensure_checkout(releases.LATEST), size)
+    released = run_version(releases.ensure_checkout(releases.BENCHMARKED), size)
     figures = run_version(releases.ROOT, size)
     return figures | {key + TO_RELEASE: figures[key] / value for key, value in released.items()}
 

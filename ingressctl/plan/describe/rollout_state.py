@@ -5,11 +5,13 @@ from collections.abc import Iterator, Sequence
 from ingressctl.api.formats.mappings import get_mapping, get_text, list_items
 from ingressctl.api.kinds import KNATIVE_SERVICE, VIRTUAL_SERVICE
 from ingressctl.api.kserve import rollout_holds, rollouts
+from ingressctl.api.kserve.inferenceservices import KIND, parse_lenient
 from ingressctl.api.kserve.pins import rollout_pins, route_pins
 from ingressctl.api.kserve.rollouts import Progress
-from ingressctl.api.refs import Raw, Ref, annotations_of, ref_of
+from ingressctl.api.refs import Raw, annotations_of, ref_of
 from ingressctl.core import control_annotations
 from ingressctl.core.kinds import DEPLOYMENT
+from ingressctl.core.route_format import Backend
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.status import conditions, stored_routes
@@ -18,6 +20,7 @@ from ingressctl.plan.describe.owner_chain import OwnerNode
 from ingressctl.plan.describe.traffic_splits import Share
 from ingressctl.reconcile.pipeline import ReconcileResult
 from ingressctl.sources import registry
+from ingressctl.sources.kserve.inferenceservice.alias import stored_alias
 
 _UNSEEN = "waiting for the controller to see the latest edit"
 
@@ -92,7 +95,7 @@ def list_pending(
     bypassed = ready_state.get_condition(obj, conditions.CANARY_BYPASSED)
     if bypassed.reason == conditions.CALLERS_MOVING:
         yield bypassed.message
-    yield from (f"{ref} does not serve every tag yet" for ref in _list_refusing(node, result))
+    yield from _compare_routes(node, result)
     idle = {share.backend for share in shares if share.desired == 0}
     desired = {child.ref: child.body for child in result.outcome.children} if result else {}
     for child in node.children:
@@ -109,25 +112,33 @@ def list_pending(
         yield settled.text or "old backends are still draining"
 
 
-def _list_refusing(node: OwnerNode, result: ReconcileResult | None) -> Iterator[Ref]:
-    """Yield the stored routes of a service with tags that lack some of their backends.
+def _compare_routes(node: OwnerNode, result: ReconcileResult | None) -> Iterator[str]:
+    """Yield how the stored routes lag behind what KServe has done while no controller ran.
 
-    KServe moves a transformer to the alias even while no controller runs that could report it.
+    It may have deleted a canary, or moved a transformer to the alias, which lets more tags pass.
+    Other differences do not count, because a controller of another release has them for good.
     """
-    if result is None:
-        return
-    groups = (group for route in result.outcome.routes for group in route.groups)
-    if not any(rule.tag for group in groups for rule in group.rules):
+    service = parse_lenient(node.obj) if node.obj and node.ref.group_kind == KIND else None
+    if not (service and result):
         return
 
-    def count_backends(route: Raw) -> int:
-        return len(list(stored_routes.iter_object_backends([route], result.providers)))
+    def list_backends(route: Raw) -> list[Backend]:
+        return list(stored_routes.iter_object_backends([route], result.providers))
 
     stored = {child.ref: child.obj for child in node.children}
+    rules = (rule for route in result.outcome.routes for g in route.groups for rule in g.rules)
+    has_tags = any(rule.tag for rule in rules)
+    passes_tags = has_tags and stored_alias.is_in_transformer(service.raw, service)
     for desired in result.output.objects:
-        route = stored.get(ref_of(desired))
-        if route and count_backends(route) < count_backends(desired):
-            yield ref_of(route)
+        if not (route := stored.get(ref_of(desired))):
+            continue
+        actual, expected = list_backends(route), list_backends(desired)
+        removed = {item.service for item in actual if item.weight}
+        for ref in sorted(removed - {item.service for item in expected}):
+            if ref.namespace == service.namespace and not stored.get(ref):
+                yield f"{ref_of(route)} still sends traffic to {ref}"
+        if passes_tags and len(actual) < len(expected):
+            yield f"{ref_of(route)} does not serve every tag yet"
 
 
 def _list_late_followers(obj: Raw) -> Iterator[str]:

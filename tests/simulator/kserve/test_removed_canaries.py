@@ -9,6 +9,7 @@ from ingressctl.api.kserve import held_canaries
 from ingressctl.api.kserve.rollouts import PLAN_ANNOTATION
 from ingressctl.cluster.client.api_errors import ApiStatusError
 from tests.simulator.gitops.webhooks import Webhooks
+from tests.simulator.in_cluster_callers import ask
 from tests.simulator.kserve.cluster import KServeCluster
 from tests.simulator.manifests import PREREQUISITES
 from tests.simulator.pods import NEVER
@@ -84,6 +85,23 @@ def test_a_removed_canary_loses_its_share_at_once_and_fails_no_request(gateway, 
         assert (find_peak(samples[12:], "bad"), find_peak(samples, "failed")) == (0, 0)
         assert not cluster.list_canaries()
         assert not cluster.pods.list_all("bad")
+
+
+def test_wait_waits_until_the_route_has_left_a_canary_that_kserve_deleted(tmp_path):
+    def wait():
+        return ask(cluster, tmp_path, "wait", "isvc/m", "--for", "rollout")
+
+    with start(service(), service(next=("bad", 30))) as cluster:
+        cluster.crash()
+        cluster.is_down = True
+        cluster.sync(service())
+        cluster.run(60)
+        waited = wait()
+        assert (waited.code, "still sends traffic" in waited.out + waited.err) == (3, True)
+        cluster.is_down = False
+        cluster.start()
+        cluster.run(60)
+        assert wait().code == 0
 
 
 def test_a_promotion_under_a_plan_keeps_the_share_that_the_plan_has_reached():

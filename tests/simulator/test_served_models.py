@@ -124,6 +124,30 @@ def test_a_canary_returns_only_if_it_has_started(has_started, is_beside):
         assert ("IC7210" in team.review(manual)) != has_started
 
 
+@pytest.mark.parametrize("is_beside", tiers.sample([False, True]))
+@pytest.mark.parametrize("has_started", [False, True])
+def test_a_promotion_accepts_only_a_canary_that_has_started(has_started, is_beside):
+    with start(build_service(V1, SLOW), is_beside=is_beside) as team:
+        team.cluster.pods.start_seconds["v2"] = 1 if has_started else NEVER
+        team.cluster.apply(build_service(V1, SLOW, canary=build_canary("v2", 100)))
+        team.cluster.run(60)
+        assert ("IC7210" in team.review(build_service(V2, SLOW))) != has_started
+
+
+@pytest.mark.parametrize(
+    "before", [[], build_canary("v3", 100, name="other")], ids=["none", "other"]
+)
+def test_the_edit_that_removes_a_plan_gives_no_new_canary_all_traffic(before):
+    with start(build_service(V1, SLOW)) as team:
+        team.cluster.apply(build_service(V1, SLOW, canary=before))
+        team.cluster.run(60)
+        halves = [*build_canary("v2", 50), *build_canary("v4", 50, name="last")]
+        for canaries in (build_canary("v2", 100), halves):
+            assert "IC7210" in team.review(build_service(V1, canary=canaries))
+        for canaries in (build_canary("v2", 10), build_canary("v1", 100)):
+            assert not team.review(build_service(V1, canary=canaries))
+
+
 def check_rejection_outlasts_the_plan(team):
     for plan in (SLOW, None):
         team.cluster.apply(build_service(V1, plan, "Knative"))

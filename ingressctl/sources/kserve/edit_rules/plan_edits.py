@@ -81,17 +81,28 @@ def check_release(before: ServiceScope, after: ServiceScope) -> Iterator[Harm]:
     if plan is None or is_pinned:  # `pin_edits` has the rules for a pin
         return
     canary = target.select_canary(before.service, before.mode, plan)
-    if not canary or (kept and target.select_canary(after.service, after.mode, kept) == canary):
-        return
-    if not (percent := get_percent(after, canary)):
-        return  # an abort
-    history = acceptance.load_history(before, plan)
-    if state := _describe_unaccepted(before, after, canary, history):
-        problem = f"without the plan, the model of {canary} gets {percent}% {state}"
-        remedy = (
-            "keep the plan, put the accepted model back in the same change, or give this one 0%"
-        )
-        yield Harm(report(after, "metadata.annotations", problem, remedy), Severity.ESCAPE)
+    controlled = kept and target.select_canary(after.service, after.mode, kept)
+    released = {canary, *(() if kept else _iter_new_canaries(before, after))} - {"", controlled}
+    for name in sorted(released):
+        if not (percent := get_percent(after, name)):
+            continue  # an abort
+        if state := _describe_unaccepted(
+            before, after, name, acceptance.load_history(before, plan)
+        ):
+            problem = f"without the plan, the model of {name} gets {percent}% {state}"
+            remedy = (
+                "keep the plan, put the accepted model back in the same change, or give this one 0%"
+            )
+            yield Harm(report(after, "metadata.annotations", problem, remedy), Severity.ESCAPE)
+
+
+def _iter_new_canaries(before: ServiceScope, after: ServiceScope) -> Iterator[str]:
+    """Yield the Standard-mode canaries that an edit adds, or gives another model."""
+    for canary in after.service.canaries if after.is_standard else ():
+        name = canary.predictor.name or ""
+        old, new = (model_identity.identify_canary(scope, name) for scope in (before, after))
+        if old != new:
+            yield name
 
 
 def _describe_unaccepted(
@@ -113,7 +124,8 @@ def _describe_unaccepted(
     if any(entry.model == model for entry in record.rejected):
         return "although it was rolled back"
     is_new = written != model_identity.identify_canary(before, canary)
-    is_manual_canary = is_new and percent < FULL_PERCENT
+    shares = (item.trafficPercent for item in after.service.canaries if after.is_standard)
+    is_manual_canary = is_new and max(percent, sum(shares)) < FULL_PERCENT
     return "" if is_manual_canary else "although it has had no rollout"
 
 

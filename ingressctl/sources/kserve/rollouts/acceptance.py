@@ -60,13 +60,15 @@ def _has_served(scope: ServiceScope) -> bool:
 def _is_promotion(scope: ServiceScope, progress: Progress | None, stable: str) -> bool:
     """Return whether the stable model is the rollout's canary, which has been promoted.
 
-    A user may promote it before its last step. Files do not show how far it has got.
+    A user may promote it before its last step, once it has started. Files do not show how far it
+    has got.
     """
     if progress is None or progress.shortcut == "Unchecked":
         return False
     if not is_same_model(progress.model, stable):
         return False
-    return scope.is_fresh or not (progress.phase == "RolledBack" or progress.held)
+    is_unstarted = progress.stage == "Held" and not progress.started
+    return scope.is_fresh or not (progress.phase == "RolledBack" or progress.held or is_unstarted)
 
 
 def check(scope: ServiceScope, history: History, progress: Progress | None) -> Iterator[Finding]:

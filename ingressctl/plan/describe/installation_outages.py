@@ -39,7 +39,7 @@ def _list_outages(namespace: str, snapshot: Snapshot, *, uses_gateway: bool) -> 
         if ROLLOUTS in controller.features and OBJECTS not in controller.features:
             yield Outage(f"{problem}, so no rollout plan runs", can_fail_requests=False)
         else:
-            effect = "edits do not take effect"
+            effect = "no edit reaches the routes"
             if uses_gateway:
                 effect = "the gateway does not learn of new pods"
             yield Outage(f"{problem}, so the status is not updated and {effect}")

@@ -15,12 +15,11 @@ from ingressctl.core.route_format import Backend
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.status import conditions, stored_routes
-from ingressctl.plan.describe import ready_state, update_failures
+from ingressctl.plan.describe import ready_state, traffic_splits, update_failures
 from ingressctl.plan.describe.owner_chain import OwnerNode
 from ingressctl.plan.describe.traffic_splits import Share
 from ingressctl.reconcile.pipeline import ReconcileResult
 from ingressctl.sources import registry
-from ingressctl.sources.kserve.inferenceservice.alias import stored_alias
 
 _UNSEEN = "waiting for the controller to see the latest edit"
 
@@ -128,7 +127,7 @@ def _compare_routes(node: OwnerNode, result: ReconcileResult | None) -> Iterator
     stored = {child.ref: child.obj for child in node.children}
     rules = (rule for route in result.outcome.routes for g in route.groups for rule in g.rules)
     has_tags = any(rule.tag for rule in rules)
-    passes_tags = has_tags and stored_alias.is_in_transformer(service.raw, service)
+    passes_tags = has_tags and traffic_splits.does_transformer_call_alias(service)
     for desired in result.output.objects:
         if not (route := stored.get(ref_of(desired))):
             continue

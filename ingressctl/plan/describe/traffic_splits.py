@@ -168,6 +168,11 @@ def explain_unread_tags(obj: Raw, reader: Reader) -> Iterator[str]:
         )
 
 
+def does_transformer_call_alias(service: InferenceService) -> bool:
+    """Return whether the spec points the transformer at the alias."""
+    return stored_alias.is_in_transformer(service.raw, service)
+
+
 def explain_single_revision(splits: Iterable[TrafficSplit]) -> Iterator[str]:
     """Yield a sentence for each split whose variants are all one revision."""
     for split in splits:

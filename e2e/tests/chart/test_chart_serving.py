@@ -105,7 +105,9 @@ def test_on_gateway_api_the_charts_gateway_is_only_the_public_one():
 def test_beside_kserve_only_canaries_and_knatives_kinds_are_mutated_and_no_config_map_is_written():
     objects = charts.render(charts.SETS["serving beside kserve"])
     mutating = charts.find_object(objects, "MutatingWebhookConfiguration", "ingressctl-ingressctl")
-    (canaries,) = (item for item in mutating["webhooks"] if item["name"].startswith("canary-"))
+    (canaries,) = (
+        item for item in mutating["webhooks"] if item["name"].startswith("canary-fields")
+    )
     serving, traffic = (item for item in mutating["webhooks"] if item is not canaries)
     assert canaries["failurePolicy"] == "Ignore"
     assert (serving["failurePolicy"], traffic["failurePolicy"]) == ("Fail", "Ignore")

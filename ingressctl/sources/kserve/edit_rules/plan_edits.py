@@ -81,14 +81,17 @@ def check_release(before: ServiceScope, after: ServiceScope) -> Iterator[Harm]:
     if plan is None or is_pinned:  # `pin_edits` has the rules for a pin
         return
     canary = target.select_canary(before.service, before.mode, plan)
-    controlled = kept and target.select_canary(after.service, after.mode, kept)
-    released = {canary, *(() if kept else _iter_new_canaries(before, after))} - {"", controlled}
-    for name in sorted(released):
+    if not kept:
+        released = {canary, *_iter_new_canaries(before, after)}
+    elif canary and target.select_canary(after.service, after.mode, kept) != canary:
+        released = {canary}
+    else:
+        return
+    history = acceptance.load_history(before, plan)
+    for name in sorted(released - {""}):
         if not (percent := get_percent(after, name)):
             continue  # an abort
-        if state := _describe_unaccepted(
-            before, after, name, acceptance.load_history(before, plan)
-        ):
+        if state := _describe_unaccepted(before, after, name, history):
             problem = f"without the plan, the model of {name} gets {percent}% {state}"
             remedy = (
                 "keep the plan, put the accepted model back in the same change, or give this one 0%"

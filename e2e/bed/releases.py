@@ -11,11 +11,12 @@ from e2e.bed.prerequisites import UnavailableError
 
 ROOT = Path(__file__).resolve().parents[2]
 FIRST, PREVIOUS = "5e5c837", "1b727284"
-LATEST = LAST_WITH_INHERITED_NAMES = "fed44a662"
+LATEST = "fed44a662"
 BENCHMARKED, BENCHMARKED_VERSION = "8552198d3", "0.13.0"
 LAST_WITHOUT_ALIASES = "8b48abf0"
 LAST_WITH_CHART_CERTIFICATE = WITH_KEYS = "5ccb62f7"
 LAST_WITHOUT_SIZES = "ab801b4d"
+LAST_WITH_INHERITED_NAMES = "fed44a662"
 IMAGE_FLAGS = "--set image.repository=registry.example.com/ingressctl --set image.tag=released"
 """The Helm flags with which a test cluster runs its module's `RELEASE`."""
 

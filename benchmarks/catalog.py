@@ -11,7 +11,7 @@ from benchmarks.limits import (
     THROUGHPUT_RATIO,
 )
 from benchmarks.router import __main__ as graphs
-from e2e.bed.releases import LATEST_VERSION
+from e2e.bed.releases import BENCHMARKED_VERSION
 
 RUNS = 3
 DEFAULT = (
@@ -232,7 +232,7 @@ def define_release_comparison(services: int) -> Benchmark:
         ("edit_p99_ms", "edit to route, p99", "ms", f"<= {TAIL_NOISE}"),
     ):
         rows.append((key, f"run, {services:,} services: {name}", unit, ""))
-        rows.append((f"{key}_to_release", f"the same / {LATEST_VERSION}", "", limit))
+        rows.append((f"{key}_to_release", f"the same / {BENCHMARKED_VERSION}", "", limit))
     arguments = ("-m", "benchmarks.controller_release", str(services))
     return Benchmark(f"controller-release-{services}", arguments, tuple(rows), runs=1)
 
@@ -315,15 +315,15 @@ BENCHMARKS = (
         "preview",
         ("-m", "benchmarks.preview", "1000"),
         (
-            ("readme_to_release", f"the preview of a canary / {LATEST_VERSION}", "", "<= 1"),
+            ("readme_to_release", f"the preview of a canary / {BENCHMARKED_VERSION}", "", "<= 1"),
             ("one", "preview of one new service: CPU", "s", ""),
-            ("one_to_release", f"preview of one new service / {LATEST_VERSION}", "", "<= 1.1"),
+            ("one_to_release", f"preview of one new service / {BENCHMARKED_VERSION}", "", "<= 1.1"),
             ("edit", "preview of one edit among 1,000 services: CPU", "s", ""),
-            ("edit_to_release", f"preview of one edit / {LATEST_VERSION}", "", "<= 0.5"),
+            ("edit_to_release", f"preview of one edit / {BENCHMARKED_VERSION}", "", "<= 0.5"),
             ("check_edit", "check of the same: CPU", "s", ""),
-            ("check_edit_to_release", f"check of one edit / {LATEST_VERSION}", "", "<= 0.5"),
+            ("check_edit_to_release", f"check of one edit / {BENCHMARKED_VERSION}", "", "<= 0.5"),
             ("graphs", "preview of one edit among 200 services behind graphs: CPU", "s", ""),
-            ("graphs_to_release", f"the same / {LATEST_VERSION}", "", "<= 0.5"),
+            ("graphs_to_release", f"the same / {BENCHMARKED_VERSION}", "", "<= 0.5"),
             ("one_overlay_to_all", "preview -R: one of eight overlays edited / all", "", "<= 0.65"),
             ("routes", "get routes -A on a cluster dump: CPU", "s", ""),
             ("preview_to_routes", "preview of one edit on that dump / get routes", "", "<= 2"),
@@ -414,10 +414,10 @@ BENCHMARKS = (
         (
             ("standard", "preview of 1,000 Standard-mode services: CPU", "s", ""),
             ("knative", "preview of 1,000 Knative-mode services: CPU", "s", ""),
-            ("knative_to_release", f"the same / {LATEST_VERSION}", "", COST_RATIO),
+            ("knative_to_release", f"the same / {BENCHMARKED_VERSION}", "", COST_RATIO),
             ("knative_to_standard", "the same / Standard-mode services", "", "<= 2"),
             ("services", "preview of 1,000 Knative Services: CPU", "s", ""),
-            ("services_to_release", f"the same / {LATEST_VERSION}", "", COST_RATIO),
+            ("services_to_release", f"the same / {BENCHMARKED_VERSION}", "", COST_RATIO),
             ("services_to_standard", "the same / Standard-mode services", "", "<= 3.2"),
         ),
         runs=1,
@@ -427,7 +427,7 @@ BENCHMARKS = (
         ("-m", "benchmarks.repository", "2000"),
         (
             ("mixed_cpu", "check -R, a tenth of 2,000 files routed: CPU", "s", ""),
-            ("mixed_to_release", f"the same / {LATEST_VERSION}", "", COST_RATIO),
+            ("mixed_to_release", f"the same / {BENCHMARKED_VERSION}", "", COST_RATIO),
             ("large_cpu", "check -R, 2,000 files against a commit: CPU", "s", ""),
             ("growth", "check -R, CPU per file: 2,000 / 500 files", "", "<= 1.2"),
         ),
@@ -568,8 +568,13 @@ BENCHMARKS = (
         ("-m", "benchmarks.resync", "500"),
         (
             ("cpu_ms", "reconcile of a service in sync: CPU", "ms", ""),
-            ("one_to_release", f"the same / {LATEST_VERSION}", "", "<= 1.05"),
-            ("two_to_release", f"with an additional provider / {LATEST_VERSION}", "", "<= 2.2"),
+            ("one_to_release", f"the same / {BENCHMARKED_VERSION}", "", "<= 1.05"),
+            (
+                "two_to_release",
+                f"with an additional provider / {BENCHMARKED_VERSION}",
+                "",
+                "<= 2.2",
+            ),
         ),
         runs=1,
     ),
@@ -578,12 +583,12 @@ BENCHMARKS = (
         ("-m", "benchmarks.new_services", "500"),
         (
             ("ready_seconds", "500 new services: time until Ready", "s", ""),
-            ("ready_seconds_to_release", f"the same / {LATEST_VERSION}", "", COST_RATIO),
+            ("ready_seconds_to_release", f"the same / {BENCHMARKED_VERSION}", "", COST_RATIO),
             ("floor_ready_seconds", "the floor, without a controller", "s", ""),
             ("apiserver_cpu", "500 new services: API server CPU", "s", ""),
-            ("apiserver_cpu_to_release", f"the same / {LATEST_VERSION}", "", COST_RATIO),
+            ("apiserver_cpu_to_release", f"the same / {BENCHMARKED_VERSION}", "", COST_RATIO),
             ("floor_apiserver_cpu", "the floor, without a controller", "s", ""),
-            ("controller_cpu_to_release", f"controller CPU / {LATEST_VERSION}", "", ""),
+            ("controller_cpu_to_release", f"controller CPU / {BENCHMARKED_VERSION}", "", ""),
             ("requests", "500 new services: API requests for each", "", ""),
         ),
     ),
@@ -592,10 +597,10 @@ BENCHMARKS = (
         ("-m", "benchmarks.serving.new_services", "200"),
         (
             ("cpu_ms", "200 new Knative-mode services: controller CPU for each", "ms", ""),
-            ("cpu_ms_to_release", f"the same / {LATEST_VERSION}", "", "<= 1.1"),
+            ("cpu_ms_to_release", f"the same / {BENCHMARKED_VERSION}", "", "<= 1.1"),
             ("reconciles", "200 new Knative-mode services: reconciles for each", "", ""),
             ("writes", "200 new Knative-mode services: writes for each", "", ""),
-            ("ready_seconds_to_release", f"time until Ready / {LATEST_VERSION}", "", ""),
+            ("ready_seconds_to_release", f"time until Ready / {BENCHMARKED_VERSION}", "", ""),
         ),
         runs=1,
     ),
@@ -766,7 +771,7 @@ BENCHMARKS = (
         (
             (
                 "one_to_release",
-                f"Sequence, one connection: throughput / {LATEST_VERSION}",
+                f"Sequence, one connection: throughput / {BENCHMARKED_VERSION}",
                 "",
                 THROUGHPUT_RATIO,
             ),

@@ -10,11 +10,11 @@ only if the figure is also worse than the latest release's.
 import operator
 import statistics
 
-from e2e.bed.releases import LATEST_VERSION
+from e2e.bed.releases import BENCHMARKED_VERSION
 
 TOLERANCE = 1.15
-AS_RELEASED = f"<= {TOLERANCE} x {LATEST_VERSION}"
-AT_LEAST_AS_RELEASED = f">= {LATEST_VERSION} / {TOLERANCE}"
+AS_RELEASED = f"<= {TOLERANCE} x {BENCHMARKED_VERSION}"
+AT_LEAST_AS_RELEASED = f">= {BENCHMARKED_VERSION} / {TOLERANCE}"
 TAIL_AS_RELEASED = f"{AS_RELEASED} once"
 """For a p99, which can double between runs of the same code: one pair of runs must meet it."""
 RELATIVE = (AS_RELEASED, AT_LEAST_AS_RELEASED, TAIL_AS_RELEASED)

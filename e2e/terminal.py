@@ -32,11 +32,15 @@ SIZING = ROOT / "docs" / "operations" / "sizing.md"
 TIMEOUT_SECONDS = 420
 
 # Simulated pods share the host's files, so a volume at /tmp could hide this checkout.
-HELM = """
-case $1 in install|upgrade)
-    set -- "$@" --post-renderer=sed '--post-renderer-args=s|/tmp\\b|/var/tmp|g'
-esac
-"""
+_POST_RENDERER = {
+    "apiVersion": "v1",
+    "type": "postrenderer/v1",
+    "name": "move-tmp",
+    "version": "1.0.0",
+    "runtime": "subprocess",
+    "runtimeConfig": {"platformCommand": [{"command": "sed", "args": [r"s|/tmp\b|/var/tmp|g"]}]},
+}
+HELM = 'case $1 in install|upgrade) set -- "$@" --post-renderer=move-tmp; esac\n'
 
 
 def _read_section(heading: str, page: Path | None) -> list[str]:
@@ -78,6 +82,9 @@ class Terminal:
         for name in ("crds", "examples", "templates"):
             (self.folder / name).symlink_to(ROOT / name)
         self._add_command("kubectl", go_build.ensure_built(programs.KUBECTL))
+        plugin = self.folder / ".local" / "share" / "helm" / "plugins" / "move-tmp"
+        plugin.mkdir(parents=True)
+        (plugin / "plugin.yaml").write_text(json.dumps(_POST_RENDERER), "utf-8")
         prelude = "" if isinstance(bed, Node) else HELM
         self._add_command("helm", go_build.ensure_built(programs.HELM), prelude=prelude)
         self._add_command("ingressctl", sys.executable, "-m", "ingressctl")

@@ -71,7 +71,7 @@ ISTIO_AGENT = Program("pilot-agent", "istio", "istio.io/istio/pilot/cmd/pilot-ag
 # Envoy Gateway shares most of its libraries with Istio, so one module compiles them once.
 ENVOY_GATEWAY = Program("envoy-gateway", "istio", "github.com/envoyproxy/gateway/cmd/envoy-gateway")
 HELM = Program(
-    "helm", "istio", "helm.sh/helm/v3/cmd/helm", prebuilt=Package("kubernetes-helm", "3.19.0")
+    "helm", "istio", "helm.sh/helm/v4/cmd/helm", prebuilt=Package("kubernetes-helm", "4.2.0")
 )
 # The endpoint picker needs an older Prometheus library than Istio, so it has a module of its own.
 ENDPOINT_PICKER = Program("epp", "picker", "sigs.k8s.io/gateway-api-inference-extension/cmd/epp")

@@ -118,7 +118,15 @@ def check_and_commit(bed, shell, service, version):
     return report
 
 
+def read_webhooks(bed):
+    """Return the webhooks of each configuration, with the CA that the controller has added."""
+    kinds = "mutatingwebhookconfigurations,validatingwebhookconfigurations"
+    items = json.loads(bed.kubectl("get", kinds, "-o=json"))["items"]
+    return {(item["kind"], item["metadata"]["name"]): item["webhooks"] for item in items}
+
+
 def test_check_passes_fixes_during_an_outage_and_prints_the_patch_for_a_hold(bed, shell, service):
+    webhooks = read_webhooks(bed)
     shell.run(STOP_CONTROLLER)
     run_beside_kserve(shell, service, "ingressctl release-rollouts --outage")
     check_released(bed, service, is_outage=True)
@@ -142,7 +150,9 @@ def test_check_passes_fixes_during_an_outage_and_prints_the_patch_for_a_hold(bed
     assert route_pins.is_pinned(before)
     assert client.get(bed, ROUTE, service.predictor)["metadata"] == before["metadata"]
     start_canary(service, "five", stable="four")
+    assert read_webhooks(bed).keys() < webhooks.keys()
     shell.run(INSTALL_ROLLOUTS)
+    client.wait_until("the upgrade restores the webhooks", lambda: read_webhooks(bed) == webhooks)
 
 
 def test_an_uninstall_leaves_all_traffic_on_the_last_accepted_model(bed, shell, service):

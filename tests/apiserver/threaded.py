@@ -3,7 +3,7 @@
 import asyncio
 import json
 import threading
-from collections.abc import Iterable, Mapping
+from collections.abc import Awaitable, Callable, Iterable, Mapping
 from typing import Any
 
 from aiohttp import web
@@ -41,6 +41,8 @@ class ThreadedApiServer(ApiServer):
         """The successive watches of a plural: a status code, or events and markers."""
         self.requests: list[tuple[str, str, Mapping[str, str]]] = []
         """The method, path with query, and headers of each request."""
+        self.proxy: Callable[[str, web.Request], Awaitable[web.Response]] | None = None
+        """Stands in for the pod or Service ``NAME:PORT`` behind the subresource `proxy`."""
 
     def __enter__(self) -> ThreadedApiServer:
         self._loop = asyncio.new_event_loop()
@@ -63,6 +65,8 @@ class ThreadedApiServer(ApiServer):
 
     async def _dispatch(self, info: RequestInfo) -> web.StreamResponse:
         self.requests.append((info.request.method, info.request.raw_path, info.request.headers))
+        if self.proxy and info.subresource == "proxy":
+            return await self.proxy(info.name, info.request)
         self.objects.restore(self.manifests)
         return await super()._dispatch(info)
 

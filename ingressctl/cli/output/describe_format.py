@@ -267,7 +267,7 @@ def tag_to_json(item: tag_routes.TagRoute) -> dict[str, Any]:
     return {
         "tag": item.tag,
         "url": item.url + item.path,
-        "headers": {item.header: item.tag} if item.header else {},
+        "headers": item.headers,
         "clusterLocal": item.is_local,
         "command": item.format_command(),
         **({"via": item.call.component} if item.call else {}),

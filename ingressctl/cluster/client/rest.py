@@ -19,11 +19,13 @@ from urllib.parse import quote, urlencode
 import aiohttp
 import orjson
 from kubernetes.aio.client.api_client import ApiClient
+from yarl import URL
 
 from ingressctl.api.refs import Raw
 from ingressctl.cluster.client import api_errors, codec, retries
 from ingressctl.cluster.client.api_errors import ApiStatusError
 from ingressctl.cluster.client.connection import (
+    ClusterAccessError,
     Connection,
     KubeOptions,
     build_auth_headers,
@@ -235,6 +237,25 @@ class RestClient:
                 yield response
         except _TRANSPORT_ERRORS as error:
             raise TransportError(api_errors.describe_failure(error)) from None
+
+    @contextlib.asynccontextmanager
+    async def open_proxied(
+        self, method: str, target: str, headers: Mapping[str, str], **options: Any
+    ) -> AsyncIterator[aiohttp.ClientResponse]:
+        """Send a request to an encoded path, and yield any response. Raises aiohttp's errors."""
+        try:
+            own = await self._build_headers(method, target, "")
+        except TransportError as error:
+            raise ClusterAccessError(str(error)) from None
+        async with self._session.request(
+            method,
+            URL(self.host + target, encoded=True),
+            headers=[*(item for item in own if item[0].lower() not in headers), *headers.items()],
+            allow_redirects=False,
+            **options,
+            **self._request_options,
+        ) as response:
+            yield response
 
     async def _send(
         self,

@@ -23,6 +23,8 @@ from ingressctl.sources import registry
 
 MAX_SERVICES = 20
 """The number of services whose commands are printed."""
+KUBECTL_PROXY = "http://127.0.0.1:8001"
+"""The default address of `kubectl proxy`."""
 
 
 class TagRoute(Record):
@@ -48,6 +50,9 @@ class TagRoute(Record):
     """The models that answer, each with its percentage, if they are known."""
     is_direct: bool = False
     """Whether the host is a Service's own, so that the request passes no gateway."""
+    proxy_path: str = ""
+    """If set, the request goes to this path of the API server, with `proxy_headers`."""
+    proxy_headers: tuple[tuple[str, str], ...] = ()
 
     @property
     def passes_transformer(self) -> bool:
@@ -75,12 +80,19 @@ class TagRoute(Record):
 
     @property
     def url(self) -> str:
-        """The URL without a path."""
+        """The URL to which `path` is appended."""
+        if self.proxy_path:
+            return KUBECTL_PROXY + self.proxy_path
         return f"{self.scheme}://{self.host}"
+
+    @property
+    def headers(self) -> dict[str, str]:
+        """The headers that select the version."""
+        return dict(self.proxy_headers) | ({self.header: self.tag} if self.header else {})
 
     def format_command(self, proxy: str = "", body: str = "@input.json") -> str:
         """Return a shell command that calls the tag, through the proxy at HOST:PORT if given."""
-        headers = ["-H", f"{self.header}: {self.tag}"] if self.header else []
+        headers = [word for pair in self.headers.items() for word in ("-H", ": ".join(pair))]
         if self.grpc_method:
             is_plain = bool(proxy) or self.scheme == "http"
             words = ["grpcurl", *(["-plaintext"] if is_plain else []), "-authority", self.host]

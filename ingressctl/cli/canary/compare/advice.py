@@ -25,6 +25,10 @@ _REMEDIES = {
     Cause.UNREACHABLE: "pass the gateway's URL with --gateway and its CA with --cacert, "
     "or raise --response-timeout",
 }
+_ALLOW_API_SERVER = (
+    "let the API server connect to the pods, which a firewall, a NetworkPolicy or a mesh's mutual "
+    "TLS may prevent; or give the versions tags, and pass the gateway's address to --gateway"
+)
 
 
 def bypasses_transformer(state: Description, side: Side) -> bool:
@@ -44,11 +48,16 @@ def explain_setup(
     if cause is Cause.UNREACHABLE:
         if expects_up:
             remedy = "start `ingressctl up`, or pass its port as in --gateway 127.0.0.1:8081"
-        elif side.route.is_local:
-            remedy = _describe_private_access(side)
+        elif side.route.proxy_path:
+            remedy = _ALLOW_API_SERVER
         who = f"{side.tag} does not respond" if canary.has_responded else "neither version responds"
         return Problem(f"{who} at {endpoint.origin}: {stable.last_failure}", remedy)
-    if cause in (Cause.BODY, Cause.UNAVAILABLE) and _has_only_http2_ports(state, side):
+    if cause is Cause.CREDENTIALS and side.route.proxy_path:
+        remedy = (
+            "the API server passes no Authorization header on to pods; send the key in another "
+            "header, or give the versions tags and pass --gateway"
+        )
+    elif cause in (Cause.BODY, Cause.UNAVAILABLE) and _has_only_http2_ports(state, side):
         remedy = "its only port is for gRPC, and compare sends JSON; expose a REST port"
     elif cause is Cause.BODY and bypasses_transformer(state, side):
         remedy = (
@@ -57,16 +66,6 @@ def explain_setup(
         )
     ((status, _),) = stable.statuses.most_common(1)
     return Problem(f"{side.tag} rejects POST {endpoint.get_path(first)} (status {status})", remedy)
-
-
-def _describe_private_access(side: Side) -> str:
-    in_pod = f"{side.route.host} is cluster-local, so run compare in a pod"
-    if side.route.is_direct and not side.route.header:
-        return in_pod
-    target = "the Service in ingress.localGatewayService of inferenceservice-config"
-    if side.route.is_direct:
-        target = f"Service {side.route.host.partition('.')[0]}"
-    return f"{in_pod}; or run kubectl port-forward to {target}, and pass the address to --gateway"
 
 
 def _has_only_http2_ports(state: Description, side: Side) -> bool:
@@ -103,5 +102,5 @@ def list_warnings(report: Report, flags: CompareFlags) -> Iterator[str]:
         if flags.gateway and is_local and set(totals.statuses) == {HTTPStatus.NOT_FOUND}:
             yield (
                 f"{side.tag} is cluster-local ({side.route.host}), so a public gateway answers "
-                "404; pass the cluster-local gateway to --gateway, or run compare in the cluster"
+                "404; omit --gateway, or pass the cluster-local gateway to it"
             )

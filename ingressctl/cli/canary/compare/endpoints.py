@@ -1,6 +1,8 @@
-"""Find the address, headers and paths with which the tag of one version is called."""
+"""Find the address, headers and paths with which one version is called."""
 
 from urllib.parse import urlsplit
+
+from yarl import URL
 
 from ingressctl.api.formats.mappings import get_text
 from ingressctl.cli import gateway_flags
@@ -27,16 +29,17 @@ def build(target: Target, side: Side, state: Description, flags: CompareFlags) -
     """Combine a tag's route with the connection flags. Raises CommandError."""
     route, on_cluster = side.route, target.context.on_cluster
     paths, headers = _list_paths(target, side, state, flags), parse_headers(flags)
-    for name in ("host", "content-length", "transfer-encoding", route.header.lower()):
+    for name in ("host", "content-length", "transfer-encoding", *map(str.lower, route.headers)):
         if name in headers:
             raise CommandError.of(f"compare sets the header {name} itself", "remove it from -H")
+    headers |= route.headers
+    if route.proxy_path:
+        return Endpoint(URL(route.proxy_path), route.host, paths, headers)
     if route.is_direct and not route.header and (flags.gateway or not on_cluster):
         raise CommandError.of(
             f"no gateway routes to {route.tag}, whose only address is {route.host}",
-            "run compare in a pod of the cluster, without --gateway and -f",
+            "omit -f and --gateway to call the cluster's pods through the API server",
         )
-    if route.header:
-        headers[route.header] = route.tag
     # Without a cluster the host is only a prediction, which must not receive credentials.
     address = flags.gateway or (route.host if on_cluster else UP_ADDRESS)
     is_tls = bool(flags.cacert) or (on_cluster and route.scheme == "https")

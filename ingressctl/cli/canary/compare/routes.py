@@ -5,24 +5,18 @@ from urllib.parse import urlsplit
 
 from ingressctl.api.annotations.tag_header import read_tag_header
 from ingressctl.api.formats.mappings import get_text
-from ingressctl.api.kserve.inferenceservices import (
-    TAG_ANNOTATION,
-    InferenceService,
-    is_tag_routing_requested,
-)
+from ingressctl.api.kserve.inferenceservices import InferenceService, is_tag_routing_requested
 from ingressctl.api.refs import annotations_of
 from ingressctl.cli.canary.target import Target
-from ingressctl.cli.exit_status import CommandError
 from ingressctl.core.kinds import CONFIG_MAP
 from ingressctl.core.model import VARIANT_HEADER, Service, WeightedBackend
 from ingressctl.plan.describe.inspector import Description
 from ingressctl.plan.describe.tag_routes import TagRoute
 from ingressctl.plan.describe.traffic_splits import Share
-from ingressctl.reconcile.resources import kind_names
 
 
-def select(target: Target, state: Description, share: Share, component: str) -> TagRoute:
-    """Return the best route to one version. Raises CommandError."""
+def select(target: Target, state: Description, share: Share, component: str) -> TagRoute | None:
+    """Return the best route to one version's tag, or None if it has no usable one."""
     usable = list(_list_computed(target, state, share, component))
     if target.context.on_cluster:
         # A host that was computed from an assumed configuration must not receive credentials.
@@ -30,10 +24,7 @@ def select(target: Target, state: Description, share: Share, component: str) -> 
         served = set() if is_assumed else {row.host for row in state.rows}
         usable = [route for route in usable if route.host in served or route.is_direct]
         usable = usable or list(_list_published(target, state, share))
-    if not usable:
-        cause = f"{target.ref}: no tag leads to {share.variant}"
-        raise CommandError.of(cause, _suggest_tags(target, share))
-    return min(usable, key=_rank)
+    return min(usable, key=_rank, default=None)
 
 
 def _rank(route: TagRoute) -> tuple[bool, ...]:
@@ -87,15 +78,3 @@ def _list_published(target: Target, state: Description, share: Share) -> Iterato
             path="",
             grpc_method="",
         )
-
-
-def _suggest_tags(target: Target, share: Share) -> str:
-    if not target.is_inference_service:
-        return "give both targets a tag in spec.traffic"
-    if not share.is_revision and not target.context.settings.controller.routes.routes_standard_tags:
-        return (
-            "KServe has tags only in Knative mode; install ingressctl beside it for Standard mode"
-        )
-    if TAG_ANNOTATION in annotations_of(target.obj):
-        return f"see ingressctl describe {kind_names.format_arguments(target.ref)}"
-    return f'add the annotation {TAG_ANNOTATION}: "true"'

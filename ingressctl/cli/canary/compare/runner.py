@@ -5,7 +5,7 @@ import gc
 import signal
 import tempfile
 from collections.abc import Callable, Sequence
-from contextlib import AbstractContextManager, suppress
+from contextlib import AbstractAsyncContextManager, AbstractContextManager, suppress
 from typing import NamedTuple
 
 from ingressctl.api.comparison.criteria import Criteria
@@ -14,7 +14,7 @@ from ingressctl.api.comparison.requests import describe_skipped
 from ingressctl.api.comparison.tally import Tally
 from ingressctl.api.comparison.verdict import Result
 from ingressctl.cli import exit_status, options, process_setup
-from ingressctl.cli.canary.compare import advice, endpoints, old_pods, report, sides
+from ingressctl.cli.canary.compare import advice, connection, endpoints, old_pods, report, sides
 from ingressctl.cli.canary.compare.difference_log import DifferenceLog
 from ingressctl.cli.canary.compare.flags import CompareFlags
 from ingressctl.cli.canary.compare.identity import IdentityCheck
@@ -26,7 +26,7 @@ from ingressctl.cli.exit_status import CommandError
 from ingressctl.cli.inputs import cluster_reader
 from ingressctl.cli.output.console import Printer, pluralize
 from ingressctl.cluster.rollouts.comparison.replay import Bounds, Replay
-from ingressctl.cluster.rollouts.comparison.sender import Endpoint, Sender
+from ingressctl.cluster.rollouts.comparison.sender import Sender
 from ingressctl.cluster.rollouts.comparison.worker import Worker
 from ingressctl.plan.describe.inspector import Description
 
@@ -90,9 +90,10 @@ def _compare(
     if on_cluster and target.context.overlay.inputs:
         raise CommandError.of("compare calls what is deployed, not the files", "omit -f")
     pair = sides.select(target, state, selection.names, selection.component)
+    pair = connection.choose(target, state, pair, flags, printer)
     addresses = [endpoints.build(target, side, state, flags) for side in pair]
     if advice.bypasses_transformer(state, pair[0]):
-        printer.info("notice: the requests bypass the transformer, and go to the predictor")
+        printer.warn("notice: the requests bypass the transformer, and go to the predictor")
     if skipped := job.requests.select_component(pair[0].receiver):
         printer.info(f"notice: skipped {pluralize(skipped, 'request')} of other components")
     services = [side.backend for side in pair if not side.is_revision]
@@ -101,7 +102,8 @@ def _compare(
     gc.freeze()  # so that no collection, which would count as latency, scans the manifests
     gc.enable()
     try:
-        result = asyncio.run(_replay(job, state, pair, addresses, printer, on_cluster=on_cluster))
+        opened = connection.open_sender(addresses, selection.base, job.response_seconds)
+        result = asyncio.run(_replay(job, state, pair, opened, printer, on_cluster=on_cluster))
     finally:
         gc.unfreeze()
 
@@ -131,12 +133,12 @@ async def _replay(
     job: _Job,
     state: Description,
     pair: tuple[Side, Side],
-    addresses: Sequence[Endpoint],
+    opened: AbstractAsyncContextManager[Sender],
     printer: Printer,
     *,
     on_cluster: bool,
 ) -> Report:
-    async with Sender(addresses, job.response_seconds) as sender, Worker() as worker:
+    async with opened as sender, Worker() as worker:
         identities = IdentityCheck(sender, pair, on_cluster=on_cluster)
         replay = Replay(identities.send, job.criteria, job.bounds, worker, job.log)
         progress = asyncio.create_task(_report_progress(replay.tally, printer))

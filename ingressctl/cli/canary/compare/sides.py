@@ -14,7 +14,7 @@ from ingressctl.core.controllers import remedies
 from ingressctl.core.kinds import DEPLOYMENT, KNATIVE_REVISION
 from ingressctl.core.source.canary_edits import Request
 from ingressctl.extensions.second_hop import envoy_hop
-from ingressctl.plan.describe import update_failures
+from ingressctl.plan.describe import proxied_routes, update_failures
 from ingressctl.plan.describe.inspector import Description
 from ingressctl.plan.describe.tag_routes import TagRoute
 from ingressctl.plan.describe.traffic_splits import Share, TrafficSplit
@@ -24,9 +24,11 @@ from ingressctl.reconcile.resources import kind_names
 
 
 class Side(Record):
-    """One version: the route of its tag, its Service or Revision, and its model if known."""
+    """One version: the route to it, its Service or Revision, and its model if known."""
 
     route: TagRoute
+    proxied: TagRoute
+    """The route through the API server. It is also `route` if no tag leads to the version."""
     backend: str
     model: str
     component: str
@@ -70,9 +72,11 @@ def select(
         # A new revision that is not ready unsettles every tag, so report that cause first.
         for share in sorted(shares, key=lambda share: not share.name.startswith("@latest")):
             _require_settled(share, split, state)
+    proxied = proxied_routes.build(state, split, shares)
     stable, canary = (
         Side(
-            routes.select(target, state, share, component),
+            routes.select(target, state, share, component) or proxied[share.variant],
+            proxied[share.variant],
             share.backend,
             target.find_model(share.backend, state.snapshot),
             component,

@@ -45,7 +45,10 @@ def create_session(proxy: URL | None) -> aiohttp.ClientSession:
         connector, proxy = SocksConnector(proxy, limit=0), None
     else:
         connector = aiohttp.TCPConnector(limit=0)
-    return aiohttp.ClientSession(connector=connector, proxy=proxy, read_bufsize=READ_BUFFER_BYTES)
+    jar = aiohttp.DummyCookieJar()  # a pod could set a cookie through the API server's proxy
+    return aiohttp.ClientSession(
+        connector=connector, proxy=proxy, read_bufsize=READ_BUFFER_BYTES, cookie_jar=jar
+    )
 
 
 def is_loopback(server: URL) -> bool:

@@ -5,6 +5,7 @@ import io
 import os
 import ssl
 from collections.abc import Mapping, Sequence
+from contextlib import AbstractAsyncContextManager
 from typing import Self
 from urllib.parse import quote, urlsplit
 
@@ -107,17 +108,9 @@ class Sender:
     ) -> Response:
         clock = asyncio.get_running_loop().time
         started = clock()
-        is_tls = endpoint.origin.scheme == "https"
         target = quote(path.removeprefix("/"), safe="/?%:@!$&'()*+,;=")
-        async with self._session.request(
-            method,
-            URL(f"{endpoint.origin}/{target}", encoded=True),
-            data=None if body is None else io.BytesIO(body),
-            headers={"Host": endpoint.host, **endpoint.headers},
-            ssl=endpoint.tls,
-            server_hostname=urlsplit(f"//{endpoint.host}").hostname if is_tls else None,
-            allow_redirects=False,
-        ) as response:
+        data = None if body is None else io.BytesIO(body)
+        async with self._open(endpoint, method, target, data) as response:
             headers = {name.lower(): value for name, value in response.headers.items()}
             content = bytearray()
             async for chunk in response.content.iter_any():
@@ -126,6 +119,20 @@ class Sender:
                     failure = f"the response is larger than {format_size(self._max_bytes)}"
                     return Response(response.status, b"", clock() - started, headers, failure)
         return Response(response.status, bytes(content), clock() - started, headers)
+
+    def _open(
+        self, endpoint: Endpoint, method: str, target: str, body: io.BytesIO | None
+    ) -> AbstractAsyncContextManager[aiohttp.ClientResponse]:
+        is_tls = endpoint.origin.scheme == "https"
+        return self._session.request(
+            method,
+            URL(f"{endpoint.origin}/{target}", encoded=True),
+            data=body,
+            headers={"Host": endpoint.host, **endpoint.headers},
+            ssl=endpoint.tls,
+            server_hostname=urlsplit(f"//{endpoint.host}").hostname if is_tls else None,
+            allow_redirects=False,
+        )
 
 
 def _describe_connection_error(error: BaseException) -> Response:

@@ -228,7 +228,7 @@ TRAFFIC_SPLIT_DIFFERS = define(
     "{url} should be split into {expected}, but {total} requests to {address} got {observed}",
     "check that the gateway has loaded the weights, or probe again if they have just changed",
 )
-"""Cause: The responses name their variants, and the counts are too far from the routes' weights for
+"""Cause: The responses show their variants, and the counts are too far from the routes' weights for
 chance. A right split gives such counts in about one run of 10,000.
 
 Example: The gateway has rejected the latest route, and still sends 90% to a canary that is at 10%.

@@ -12,12 +12,16 @@ ACTIONS = {
     "status": Action(
         "NAME [status]",
         "Show the desired, configured and observed share of each variant.",
-        "Observed shares need --prometheus-url or --envoy-url.",
+        "Observed shares need --measure, --prometheus-url or --envoy-url. With --measure, it exits "
+        "with 1 if a share is clearly wrong, and with 2 if none could be measured.",
         (
             "ingressctl canary model status -f model.yaml",
             "ingressctl canary model status --watch  # needs a kubeconfig",
         ),
-        ("--watch", "--output", "--prometheus-url", "--envoy-url", "--window"),
+        (
+            *("--watch", "--output", "--measure", "--gateway", "--cacert"),
+            *("--prometheus-url", "--envoy-url", "--window"),
+        ),
     ),
     "set": Action(
         "NAME set [CANARY=]PERCENT...",
@@ -46,14 +50,16 @@ ACTIONS = {
     "tags": Action(
         "NAME tags",
         "Print a request for each tag.",
-        "A tag selects one variant regardless of the weights.",
+        "A tag selects one variant regardless of the weights. On a cluster, it also prints a "
+        "request through the API server for each variant.",
         ("ingressctl canary model tags -f model.yaml",),
         ("--output",),
     ),
     "compare": Action(
         "NAME compare [CANARY] -d BODY",
         "Send requests to the stable version and a canary, and compare the answers.",
-        "With -f, it calls ingressctl up. Exits with 1 if the answers differ or the canary fails, "
+        "Without a reachable tag, it calls the pods through the API server. With -f, it calls "
+        "ingressctl up. Exits with 1 if the answers differ or the canary fails, "
         "with 2 if they could not be compared, and with 3 if the run did not finish.",
         ("ingressctl canary model compare -d @rows.jsonl  # needs a kubeconfig",),
         (

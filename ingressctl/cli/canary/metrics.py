@@ -24,6 +24,12 @@ class MetricsFlags:
 
     TITLE: ClassVar[str] = "Observed shares"
 
+    measure: Annotated[
+        bool,
+        typer.Option(
+            "--measure", help="Count the served requests without Prometheus, and check the shares."
+        ),
+    ] = False
     prometheus: Annotated[
         str,
         typer.Option(
@@ -43,7 +49,7 @@ class MetricsFlags:
         typer.Option(
             "--window",
             metavar="DURATION",
-            help="Period of the observed shares [default: 2m for Prometheus, 2s for Envoy].",
+            help="Period of the observed shares [default: 10s; Prometheus 2m, Envoy 2s].",
         ),
     ] = ""
 
@@ -55,7 +61,7 @@ class MetricsFlags:
     @property
     def seconds(self) -> float:
         """The length of the window. Raises CommandError."""
-        default = 2.0 if self.envoys else 120.0
+        default = 2.0 if self.envoys else 120.0 if self.prometheus else 10.0
         return cluster_reader.parse_duration(self.window or "0", "--window") or default
 
 

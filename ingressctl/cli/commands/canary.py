@@ -17,6 +17,7 @@ from ingressctl.cli.canary.compare.flags import CompareFlags
 from ingressctl.cli.canary.metrics import MetricsFlags
 from ingressctl.cli.canary.target import Target
 from ingressctl.cli.exit_status import CommandError
+from ingressctl.cli.gateway_flags import GatewayFlags
 from ingressctl.cli.inputs import cluster_reader, command_context, project_lookup
 from ingressctl.cli.output.console import Printer
 from ingressctl.core.source.canary_edits import Request
@@ -107,6 +108,9 @@ def command(
         lookup = _ServiceLookup(name, input_flags, reconcile_flags, provider_flags, base)
         load = partial(lookup.load, for_status=action == "status", dry_run=flags.dry_run)
         _check_usage(action, arguments, input_flags, flags)
+        if metrics_flags.measure and (action != "status" or flags.watch or metrics_flags.urls):
+            remedy = "use it with status, and without --watch, --prometheus-url or --envoy-url"
+            raise CommandError.of("--measure takes one measurement of its own", remedy)
         if action == "compare":
             raise typer.Exit(_compare(load, arguments, flags, compare_flags, base, printer))
         service = load(printer)
@@ -115,6 +119,14 @@ def command(
             tags.show(service, flags.output_format, printer)
         elif flags.watch:
             _watch(service, load, cluster, metrics_flags, flags.output_format, printer)
+        elif metrics_flags.measure:
+            from ingressctl.cli.canary import measurement  # aiohttp is slow to import
+
+            gateway = GatewayFlags(
+                list(filter(None, [compare_flags.gateway])), compare_flags.cacert
+            )
+            request = measurement.Request(metrics_flags.seconds, gateway, base)
+            raise typer.Exit(measurement.show(service, request, flags.output_format, printer))
         elif action == "status":
             status.show(service, metrics_flags, flags.output_format, printer)
         else:

@@ -9,6 +9,7 @@ from typing import Annotated, Literal
 
 import typer
 
+from ingressctl.api.formats.mappings import list_items
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Ref, ref_of
 from ingressctl.cli import (
@@ -24,10 +25,11 @@ from ingressctl.cli.exit_status import CommandError
 from ingressctl.cli.inputs import command_context
 from ingressctl.cli.inputs.command_context import CommandContext
 from ingressctl.cli.output import progress
-from ingressctl.cli.probing import gateway_state, report
+from ingressctl.cli.probing import gateway_state, report, split_samples
 from ingressctl.cluster import probing
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader
+from ingressctl.core.source.checks import get_spec
 from ingressctl.plan.probe import probes, unpublished, urls, verdicts
 from ingressctl.plan.probe.causes import Causes
 from ingressctl.plan.probe.observations import Observation
@@ -108,6 +110,7 @@ def command(
             tagged = planner.list_tag_headers(plan.probes, [item.variant for item in observed])
             observed += _send(tagged, sending)
             plan = replace(plan, probes=(*plan.probes, *tagged))
+            observed = split_samples.add_counts(plan.probes, observed, context, base, sending)
             display.step = "Looking for causes"
             causes = Causes(tables, context.now, partial(check.list_findings, context))
             results = verdicts.judge(plan, observed, causes, tables.reader)
@@ -119,6 +122,15 @@ def command(
         reported = diagnostics.prepare_findings(found, context, exit_flags)
         if not selected:
             printer.warn("warning: there is no service to probe")
+        with_canaries = (
+            ref for ref in selected if list_items(get_spec(reader.get(ref) or {}), "canary")
+        )
+        if ref := min(with_canaries, default=None):
+            printer.info(
+                "notice: probe cannot see callers in the cluster, such as one that keeps an old "
+                "connection to a version; count their requests with ingressctl canary "
+                f"{ref.name} status --measure -n {ref.namespace}"
+            )
         if output_format == "json":
             printer.print_json(report.to_json(results, reported))
         else:

@@ -12,6 +12,7 @@ from http import HTTPStatus
 from urllib.parse import urljoin, urlsplit
 
 from ingressctl.api.comparison.responses import Response
+from ingressctl.api.formats import server_metrics
 from ingressctl.api.formats.mappings import list_items
 from ingressctl.api.knative.ingresses import HASH_HEADER
 from ingressctl.api.records import Record, replace
@@ -183,7 +184,7 @@ def identify(probe: Probe, response: Response, observed: Observation) -> Observa
         observed = replace(observed, outcome=Outcome.ANSWERED, is_generic=False)
     if observed.outcome is not Outcome.ANSWERED:
         return observed
-    observed = replace(observed, variant=probe.expected.resolve(observed.variant))
+    observed = replace(observed, variant=_find_variant(probe, response, observed.variant))
     if url.tag and observed.variant not in ("", probe.expected.resolve(url.tag)):
         return replace(observed, mismatch=f"from the variant {observed.variant}")
     if url.tag_header and url.is_standard and not observed.variant:  # a tag's rule names it
@@ -201,6 +202,13 @@ def identify(probe: Probe, response: Response, observed: Observation) -> Observa
     if is_ready and response.status == HTTPStatus.OK:
         return replace(observed, is_from_model=True)
     return replace(observed, mismatch="without the model")
+
+
+def _find_variant(probe: Probe, response: Response, header: str) -> str:
+    """Return the variant that answered, from its header or from its server's start time."""
+    if starts := dict(probe.server_starts):
+        return starts.get(server_metrics.parse(response.content).started, "")
+    return probe.expected.resolve(header)
 
 
 def _parse_object(response: Response) -> Raw:

@@ -49,6 +49,10 @@ class Probe(Record):
     """Whether it belongs to an unselected service, and only shows that the address is right."""
     is_inference_path: bool = False
     """Whether it only tests a path's route and protection, since the server rejects the GET."""
+    min_samples: int = 1
+    """The least number of requests for a split whose responses show their variants."""
+    server_starts: tuple[tuple[str, str], ...] = ()
+    """For a request for metrics, the start time of each model server, with its variant."""
 
     @property
     def is_sampled(self) -> bool:

@@ -1,21 +1,18 @@
 """Decide how many requests a URL gets, and sum up their observations."""
 
-import math
 from collections import Counter
-from collections.abc import Mapping, Sequence
+from collections.abc import Sequence
 from http import HTTPStatus
 
 from ingressctl.api.records import replace
+from ingressctl.plan.probe import shares
 from ingressctl.plan.probe.observations import Observation, Outcome
 from ingressctl.plan.probe.probes import MAX_SAMPLES, Probe
 
 TAG_SAMPLES = 7
 """If a gateway ignores the tags of an even split, fewer than 1% of such samples look right."""
 SPLIT_SAMPLES = 33
-DOUBTFUL_CHANCE = 0.05
-"""A sample of a split grows to `MAX_SAMPLES` while its counts are less likely than this."""
-WRONG_CHANCE = 5e-5
-"""A split is wrong if a variant's count is less likely than this, in either direction."""
+"""A sample of a split grows from this size to `MAX_SAMPLES` while its counts are doubtful."""
 
 _FAILURES = (Outcome.NO_ROUTE, Outcome.SERVER_ERROR, Outcome.TIMEOUT, Outcome.THROTTLED)
 
@@ -28,8 +25,9 @@ def count_missing(probe: Probe, seen: Sequence[Observation], size: int) -> int:
     if counts and probe.is_sampled and probe.url.tag:
         size = max(size, TAG_SAMPLES)
     elif counts and probe.is_sampled and probe.expected.variants:
-        size = max(size, SPLIT_SAMPLES)
-        if len(seen) >= size and _compute_chance(probe, counts) < DOUBTFUL_CHANCE:
+        size = max(size, SPLIT_SAMPLES, probe.min_samples)
+        chance = shares.compute_chance(dict(probe.expected.variants), counts)
+        if len(seen) >= size and chance < shares.DOUBTFUL_CHANCE:
             size = MAX_SAMPLES
     return max(0, min(size, MAX_SAMPLES) - len(seen))
 
@@ -62,7 +60,8 @@ def has_wrong_split(probe: Probe, observed: Observation) -> bool:
         probe.is_sampled and probe.expected.variants
     ):
         return False
-    return _compute_chance(probe, dict(observed.variant_counts)) < WRONG_CHANCE
+    chance = shares.compute_chance(dict(probe.expected.variants), dict(observed.variant_counts))
+    return chance < shares.WRONG_CHANCE
 
 
 def _is_answer(observed: Observation) -> bool:
@@ -88,17 +87,3 @@ def _count_variants(seen: Sequence[Observation]) -> Counter[str]:
     """Return no counts unless every response names its variant, since the rest could be any."""
     counts = Counter(item.variant for item in seen)
     return Counter() if "" in counts else counts
-
-
-def _compute_chance(probe: Probe, counts: Mapping[str, int]) -> float:
-    """Return the probability of the most extreme count, if the gateway follows the routes."""
-    shares, total = dict(probe.expected.variants), sum(counts.values())
-    chances = []
-    for name in {*shares, *counts}:
-        share, count = shares.get(name, 0), counts.get(name, 0)
-        binomial = [
-            math.comb(total, hits) * share**hits * (1 - share) ** (total - hits)
-            for hits in range(total + 1)
-        ]
-        chances += [sum(binomial[: count + 1]), sum(binomial[count:])]
-    return min(chances)

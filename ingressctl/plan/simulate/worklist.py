@@ -1,8 +1,26 @@
 """Choose the objects for each pass of a simulation with Knative Serving.
 
-An owner reports on its descendants, so reconciling it before they have settled is wasted work.
-Each pass after the first therefore takes one kind, the one furthest down the owner chains. An
-object that only has to see its own writes waits until nothing else is pending.
+A simulation works in *passes*. Each reconciles some objects against one snapshot, and their writes
+become the next snapshot. With Knative Serving, one service has a long chain of descendants: a
+Knative Service, a Configuration, a Revision, a PodAutoscaler and so on. Reconciling all of them in
+each pass would be slow, so `Worklist` does the job of the controller's work queue.
+
+A reconcile records its *lookups*, the reads that it made. Each depends on one *input*, a hashable
+name for a part of the snapshot:
+
+    a Ref                         an object, including its status
+    ("manifest", Ref)             an object without its status
+    ("owned", Ref)                the children of an owner
+    ("callers", Ref)              the calls to a Service or another object
+    (group, kind, namespace)      the objects of a kind; the namespace None stands for all
+    HOST_CLAIMS                   the claims on a host, which are compared host by host
+
+After a pass, the engine reports the inputs that changed, and their readers are queued. An object is
+*pending* if it is new, or was not part of that pass. It is *unconfirmed* if it was, since it has
+probably only to see its own writes. The first pass takes every object. An owner reports on its
+descendants, so reconciling it before they have settled is wasted work. Each later pass therefore
+takes the pending objects of one kind, the one furthest down the owner chains. Unconfirmed objects
+wait until none is pending. The simulation has *settled* when both queues are empty.
 """
 
 from collections import Counter
@@ -74,11 +92,15 @@ def list_called(refs: Iterable[Ref], before: Snapshot, after: Snapshot) -> set[H
 
 
 def _get_exact_input(lookup: Lookup) -> Hashable:
+    """Return the input as `get_input` does, but tell a manifest from the object with its status."""
     return ("manifest", lookup.key) if lookup.what == "manifest" else get_input(lookup)
 
 
 class Worklist:
-    """The pending objects. `only` and its descendants are reconciled, each up to `limit` times."""
+    """The queues of objects to reconcile, each object at most `limit` times.
+
+    With `only`, just those objects and their descendants are queued. Those in `skip` never are.
+    """
 
     def __init__(
         self,
@@ -92,6 +114,7 @@ class Worklist:
         self.runs: Counter[Ref] = Counter()
         self._limit = limit
         self._depths = dict.fromkeys(kinds, 0)
+        """The length of the longest chain of owners above an object of each kind."""
         self._only = None if only is None else {*only}
         self._inputs: dict[Ref, frozenset[Hashable]] = {}
         self._hosts: dict[Ref, frozenset[str]] = {}
@@ -136,6 +159,7 @@ class Worklist:
         )
 
     def _add(self, refs: Iterable[Ref], snapshot: Snapshot) -> None:
+        """Queue objects that have never been reconciled, and update the depths of their kinds."""
         found = [
             ref for ref in refs if ref.group_kind in self._depths and snapshot.get(ref) is not None
         ]
@@ -152,11 +176,12 @@ class Worklist:
                 self._depths[kind] = max(self._depths[kind], len(owners))
 
     def _start(self, refs: set[Ref], snapshot: Snapshot) -> list[Raw]:
+        """Empty the queue of one kind, and return its objects that are below the limit."""
         started = sorted(ref for ref in refs if self.runs[ref] < self._limit)
         refs.clear()
         self.runs.update(started)
         if started:
-            self._unconfirmed[started[0][:2]].difference_update(started)
+            self._unconfirmed[started[0].group_kind].difference_update(started)
         return list(filter(None, map(snapshot.get, started)))
 
 

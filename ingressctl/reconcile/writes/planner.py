@@ -1,8 +1,35 @@
-"""Turn a reconcile result into an ordered plan of API writes.
+"""Turn the result of one reconcile into an ordered plan of API writes.
 
-Backends are created before the routes that use them, and old backends are deleted last, once no
-gateway routes to them. The controller executes the plan without further decisions. The plan is
-empty if nothing differs.
+A reconciler describes the final state. Writing that state at once would fail requests, because a
+gateway needs seconds to load a route and keeps using the old one meanwhile. This module selects the
+writes that are safe now. The controller executes the `WritePlan` without further decisions, and
+reconciles again after `requeue_after`. Nothing is kept between two plans: a write that was held
+back is found again as a difference. The plan is empty if nothing differs.
+
+The *owner* is the reconciled object, such as an InferenceService. Its *routes* are the objects for
+a gateway, and its *children* the others, such as Deployments and Services. A *stage* is a group of
+writes that do not depend on each other. The *delay* is the time for which a gateway may still serve
+older routes (`propagation`). If an edit replaces a predictor's Service, for example, the plans are:
+
+    1. Create the new Service, and in the next stage update the route. This starts the delay.
+    2. During the delay, keep the old Service and the replicas behind it. The status reports only
+       what the gateway serves, and TrafficSettled is False.
+    3. After the delay, delete the old Service, unless a caller still uses it (`usage`).
+
+*Closing writes* take a host from the public gateways, because its owner became private or must
+now demand credentials. They are the exception to all of the above: they wait for nothing and depend
+on no other write, since the host is exposed until they succeed. They are updates or deletions of
+routes, and *withdrawals*, which are patches of a KIngress or of a tag's Kubernetes Service. If an
+update is rejected, its `Fallback` tries a smaller patch and then deletes the route.
+
+`build_plan` takes the first of these cases that applies:
+
+    another controller handles the owner     only shared objects and finalizers (`shared_writes`)
+    the owner is paused                      only the closing writes, and the record of xDS routes
+    the controller runs only rollouts        `_plan_rollout`, without a delay
+    a ConfigMap that it needs is unreadable  only the closing writes
+    the source translates its own routes     `_plan_translated`, without a delay
+    any other owner                          `_plan_with_delay`, as in the example
 """
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
@@ -70,7 +97,7 @@ class _ObjectWrites(NamedTuple):
 
 def build_plan(
     obj: Raw,
-    step: ReconcileResult,
+    result: ReconcileResult,
     snapshot: Snapshot,
     settings: Settings,
     *,
@@ -78,54 +105,64 @@ def build_plan(
     context: ApplyContext,
     now: datetime,
 ) -> WritePlan:
-    """Build the write plan for one object. `kinds` are the providers' routing kinds."""
-    if step.policy.is_foreign:
-        plan = WritePlan(findings=step.findings, events=tuple(annotation_checks.build_events(obj)))
-        return shared_writes.add_to_plan(plan, obj, step, snapshot, context)
+    """Build the write plan for one owner. `kinds` are the kinds of the providers' routes."""
+    if result.policy.is_foreign:
+        plan = WritePlan(
+            findings=result.findings, events=tuple(annotation_checks.build_events(obj))
+        )
+        return shared_writes.add_to_plan(plan, obj, result, snapshot, context)
     if is_paused(obj):
-        plan = build_closing_plan(step, snapshot, settings)
+        plan = build_closing_plan(result, snapshot, settings)
         # The route of an alias closes only after a wait.
-        plan = replace(plan, findings=(_report_paused(step.ref),), requeue_after=step.requeue_after)
-        return _add_route_record(plan, obj, step)
+        plan = replace(
+            plan, findings=(_report_paused(result.ref),), requeue_after=result.requeue_after
+        )
+        return _add_route_record(plan, obj, result)
     if settings.has_only_rollouts:
-        return _plan_rollout(obj, step)
-    if step.policy.requires_all_inputs and shared_writes.lacks_input(step, context):
+        return _plan_rollout(obj, result)
+    if result.policy.requires_all_inputs and shared_writes.lacks_input(result, context):
         # A ConfigMap that cannot be read is not one with default values.
-        return build_closing_plan(step, snapshot, settings)
-    if step.policy.translator is Translator.SOURCE:
-        plan = _plan_translated(obj, step, snapshot, settings, context=context, now=now)
+        return build_closing_plan(result, snapshot, settings)
+    if result.policy.translator is Translator.SOURCE:
+        plan = _plan_translated(obj, result, snapshot, settings, context=context, now=now)
     elif settings.controller.shares_status:
         decoded = route_status.decode(obj, is_shared=True)
-        plan = _plan(decoded, step, snapshot, settings, kinds=kinds, context=context, now=now)
-        plan = _share_status(plan, obj, decoded, step)
-        plan = shared_status.defer_progress(plan, obj, step, snapshot, now)
+        plan = _plan_with_delay(
+            decoded, result, snapshot, settings, kinds=kinds, context=context, now=now
+        )
+        plan = _share_status(plan, obj, decoded, result)
+        plan = shared_status.defer_progress(plan, obj, result, snapshot, now)
     else:
-        plan = _plan(obj, step, snapshot, settings, kinds=kinds, context=context, now=now)
-    if step.requeue_after:
-        delay = waits.select_earliest(plan.requeue_after, step.requeue_after)
+        plan = _plan_with_delay(
+            obj, result, snapshot, settings, kinds=kinds, context=context, now=now
+        )
+    if result.requeue_after:
+        delay = waits.select_earliest(plan.requeue_after, result.requeue_after)
         plan = replace(plan, requeue_after=delay)
-    plan = _add_closing_writes(plan, step, snapshot)
+    plan = _add_closing_writes(plan, result, snapshot)
     if warnings := (
         *visibility.build_events(obj, snapshot, settings),
         *annotation_checks.build_events(obj),
     ):
         plan = replace(plan, events=(*plan.events, *warnings))
     return _add_route_record(
-        shared_writes.add_to_plan(plan, obj, step, snapshot, context), obj, step
+        shared_writes.add_to_plan(plan, obj, result, snapshot, context), obj, result
     )
 
 
-def build_closing_plan(step: ReconcileResult, snapshot: Snapshot, settings: Settings) -> WritePlan:
+def build_closing_plan(
+    result: ReconcileResult, snapshot: Snapshot, settings: Settings
+) -> WritePlan:
     """Plan only the writes that close hosts, for an owner whose other writes must wait."""
-    rewritten = step.closing - {patch.ref for patch in step.outcome.withdrawals}
-    desired = {ref: obj for ref, obj in _list_desired(step, settings) if ref in rewritten}
-    applies = tuple(_list_applies(step, desired, snapshot, has_external_weights=False))
+    rewritten = result.closing - {patch.ref for patch in result.outcome.withdrawals}
+    desired = {ref: obj for ref, obj in _list_desired(result, settings) if ref in rewritten}
+    applies = tuple(_list_applies(result, desired, snapshot, has_external_weights=False))
     plan = WritePlan(
         stages=(applies,) if applies else (),
-        deletes=safe_pruning.list_exposing_routes(step, snapshot) if step.closing else (),
+        deletes=safe_pruning.list_exposing_routes(result, snapshot) if result.closing else (),
         shares_status=settings.controller.shares_status,
     )
-    return _add_closing_writes(plan, step, snapshot)
+    return _add_closing_writes(plan, result, snapshot)
 
 
 def _add_closing_writes(plan: WritePlan, result: ReconcileResult, snapshot: Snapshot) -> WritePlan:
@@ -152,15 +189,19 @@ def _find_paused(desired: Iterable[Ref], result: ReconcileResult, snapshot: Snap
     return [ref for ref in desired if is_paused(snapshot.get(ref)) and ref not in result.closing]
 
 
-def _add_route_record(plan: WritePlan, obj: Raw, step: ReconcileResult) -> WritePlan:
-    """Write changed xDS routes with the status, and so before their old backends are deleted."""
-    record = route_record.build_update(obj, step.output.routes) if step.records_routes else None
+def _add_route_record(plan: WritePlan, obj: Raw, result: ReconcileResult) -> WritePlan:
+    """Add the record of the owner's xDS routes to the status, if they have changed.
+
+    Such routes are no API objects, so a restarted controller knows them only from this record. The
+    status is written before the deletions, so the record never names a deleted backend.
+    """
+    record = route_record.build_update(obj, result.output.routes) if result.records_routes else None
     if record is None:
         return plan
     status = plan.status
     if status is None:
-        routes = step.output.routes
-        if step.outcome.defers_record and route_record.differs_only_in_rules(obj, routes):
+        routes = result.output.routes
+        if result.outcome.defers_record and route_record.differs_only_in_rules(obj, routes):
             return plan
         stored = route_status.decode(obj, is_shared=True) if plan.shares_status else obj
         status = stored.get("status") or {}
@@ -246,22 +287,27 @@ def _order_creates_first(
     return tuple(stage for stage in (others, updates) if stage)
 
 
-def _share_status(plan: WritePlan, obj: Raw, decoded: Raw, step: ReconcileResult) -> WritePlan:
-    """Adapt the plan for the `decoded` object to a status that KServe writes too."""
+def _share_status(plan: WritePlan, obj: Raw, decoded: Raw, result: ReconcileResult) -> WritePlan:
+    """Adapt a plan to a status that KServe writes too, where ingressctl owns only annotations.
+
+    `decoded` is the object with those annotations turned back into status fields.
+    """
     status = plan.status
     if status is not None and route_status.encode(obj, status) == (obj.get("status") or {}):
         status = None
-    warnings = (event for event in step.outcome.events if event.topic != "Ready")  # KServe's topic
+    warnings = (
+        event for event in result.outcome.events if event.topic != "Ready"
+    )  # KServe's topic
     return replace(
         plan,
         status=status,
-        events=(*warnings, *event_selection.build_warning_events(decoded, step, status)),
+        events=(*warnings, *event_selection.build_warning_events(decoded, result, status)),
         is_transient=plan.is_transient and status is not None,
         shares_status=True,
     )
 
 
-def _plan(
+def _plan_with_delay(
     obj: Raw,
     result: ReconcileResult,
     snapshot: Snapshot,
@@ -422,16 +468,16 @@ def _limit_status_to_served(
 def _substitute_interim(
     applies: Iterable[Apply], result: ReconcileResult, usage: Usage, reader: Reader
 ) -> Iterator[Apply]:
-    """Replace each update that would fail requests now with the step on the way to it, if any."""
+    """Replace each update that would fail requests now with its interim version, if it has one."""
     interim = {child.ref: child.interim for child in result.outcome.children}
     for apply in applies:
         if apply.stored is None:
             yield apply
             continue
-        step = interim.get(apply.ref)
-        if step == apply.stored:
+        version = interim.get(apply.ref)
+        if version == apply.stored:
             continue
-        body = usage.keep_tags(step or apply.body, apply.stored)
+        body = usage.keep_tags(version or apply.body, apply.stored)
         if body is apply.body:
             yield apply
         elif whole := sync_and_prune.compute_update(apply.stored, body, reader):

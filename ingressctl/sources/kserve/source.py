@@ -316,7 +316,7 @@ INFERENCE_SERVICE = Source(
 
 INFERENCE_GRAPH = Source(
     resource=_GRAPHS,
-    reconcile=partial(graph_reconcile.reconcile, guard_tags=graphs.guard),
+    reconcile=partial(graph_reconcile.reconcile, guard_tags=graphs.build_tag_guard),
     permissions=permissions.allow_reconcile(_GRAPHS, OBJECTS),
     inputs=Inputs(
         # Only the routers' ConfigMaps are needed, and unrelated ones may be large.

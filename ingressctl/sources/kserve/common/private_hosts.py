@@ -1,7 +1,24 @@
-"""Find the private hosts of an InferenceService or graph, even if its spec is invalid.
+"""Find the private parts of an InferenceService or graph, even if its spec is invalid.
 
-A label can make the whole object, one component or one tag private. Knative creates a Kubernetes
-Service named ``TAG-NAME`` for each tag, the tag's *placeholder*, and users put a tag's label there.
+A host is *private* if no public gateway may serve it. Users ask for that with a label:
+
+    on the service or graph       all its hosts are private
+    on a component                the hosts of that component and of its tags are
+    on a tag's placeholder        the host of that tag is, and no public request may select the tag
+
+Knative creates a Kubernetes Service named ``TAG-NAME`` for each tag, its *placeholder*. A *target*
+is a component, or one tag of a component. A host's name does not show its target, so `host_record`
+stores that in the routes.
+
+`find_visibility` collects all this in a `Visibility`, and `reconcile.served` then closes whatever
+contradicts it. It reads only stored objects: the owner's labels, its Knative Services, their
+placeholders and its routes. A host must close even while the reconcile fails, so nothing here may
+depend on the reconcile's result.
+
+A stop or the end of a canary deletes a placeholder together with its label, and the tag would
+return as a public one. `record_tags` therefore keeps the names of private placeholders in the
+owner's status (`private_tags`). If Knative recreates one without its label, the `Visibility` has a
+patch that restores it.
 """
 
 from collections.abc import Container, Iterator
@@ -24,7 +41,7 @@ from ingressctl.core.status.stored_routes import OtherKinds
 
 
 def find_visibility(obj: Raw, reader: Reader) -> Visibility:
-    """Return what the labels of the object, its components and its tags make private."""
+    """Return the hosts, backends and tags of an object that its labels make private."""
     if not cluster_local.can_withdraw(obj, reader):
         return PUBLIC
     private = list_private_targets(obj, reader)
@@ -41,7 +58,7 @@ def find_visibility(obj: Raw, reader: Reader) -> Visibility:
         private_backends=frozenset(_iter_private_backends(obj, reader)),
         withdrawals=tuple(_iter_label_patches(obj, reader)),
         private_hosts=frozenset(
-            host.lower() for host, target in recorded if is_covered(target, private)
+            host.lower() for host, target in recorded if is_private(target, private)
         ),
         private_children=frozenset(children if "workloads" in reader.settings.write else ()),
         private_tags=frozenset(target.tag for target in private if target.tag),
@@ -80,7 +97,7 @@ def has_private_explainer(obj: Raw, reader: Reader) -> bool:
     return privacy_signs.has_private_explainer(obj, reader)
 
 
-def is_covered(target: Target, private: Container[Target]) -> bool:
+def is_private(target: Target, private: Container[Target]) -> bool:
     """Return whether a component or tag is private. A private component has only private tags."""
     return target in private or Target(target.component) in private
 
@@ -124,7 +141,7 @@ def _find_labeled_uid(obj: Raw, name: str, reader: Reader) -> str:
 
 
 def _iter_label_patches(obj: Raw, reader: Reader) -> Iterator[Patch]:
-    """Give the label back to each private tag whose placeholder Knative has recreated."""
+    """Yield a patch that restores the label of each placeholder that Knative has recreated."""
     for name in private_tags.read(obj):
         placeholder = reader.get(Ref(*SERVICE, ref_of(obj).namespace, name))
         if placeholder and private_tags.has_lost_label(obj, placeholder):
@@ -133,7 +150,10 @@ def _iter_label_patches(obj: Raw, reader: Reader) -> Iterator[Patch]:
 
 
 def _iter_private_backends(obj: Raw, reader: Reader) -> Iterator[str]:
-    """Yield the Services of a private explainer and its tags. Other hosts lead there too."""
+    """Yield the names of the Services of a private explainer and of its tags.
+
+    Closing its own host is not enough, because the service's hosts send it ``:explain`` requests.
+    """
     if not has_private_explainer(obj, reader):
         return
     name = f"{ref_of(obj).name}-explainer"
@@ -144,6 +164,7 @@ def _iter_private_backends(obj: Raw, reader: Reader) -> Iterator[str]:
 
 
 def _list_knative_services(obj: Raw, reader: Reader) -> tuple[Raw, ...]:
+    """Return the stored Knative Services of the object's components."""
     all_other_kinds = OtherKinds({KNATIVE_SERVICE})
     return reader.owned(owner_of(obj), but=all_other_kinds)
 
@@ -163,6 +184,7 @@ def _iter_public_tag_targets(obj: Raw, reader: Reader) -> Iterator[str]:
 
 
 def _iter_private_tags(obj: Raw, service: Raw, reader: Reader) -> Iterator[tuple[str, str]]:
+    """Yield each private tag of a Knative Service, with the name of its placeholder."""
     tags = _iter_tags(service, reader)
     return ((tag, name) for tag, name in tags if private_tags.is_private(obj, name, reader))
 

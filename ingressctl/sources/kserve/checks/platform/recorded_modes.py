@@ -1,4 +1,17 @@
-"""Check that KServe can still update a service, given the mode that its status records."""
+"""Report the services that KServe can no longer update, because of their deployment mode.
+
+From 0.15.1, KServe writes a service's mode to ``status.deploymentMode``. That is the *recorded*
+mode, and it never changes. KServe's webhook rejects each update whose mode annotation differs from
+it. A service can get into that state without an edit, and the user learns of it only when an
+urgent update is rejected. These checks report it beforehand:
+
+- The default mode has changed. The webhook annotates a service with the default if it has no
+  annotation, and then takes its own annotation for a change of the mode.
+- The two are different names of one mode. KServe 0.16 renamed RawDeployment to Standard and
+  Serverless to Knative, but the webhook compares them as text until 0.19.
+
+KServe 0.16 to 0.18 also misread a recorded RawDeployment, and stop updating the Deployment.
+"""
 
 from collections.abc import Iterator
 
@@ -32,6 +45,7 @@ def check(context: KServeContext) -> Iterator[Finding]:
 def _check_default(
     service: InferenceService, recorded: str, context: KServeContext
 ) -> Iterator[Finding]:
+    """Report a service without a mode annotation whose recorded mode is not the default."""
     deploy = get_text(context.snapshot.get(context.config_ref), "data", "deploy")
     default = modes.resolve(None, None, {"deploy": deploy})
     # The webhook adds no annotation for Knative mode.
@@ -50,7 +64,7 @@ def _check_default(
 def _check_spelling(
     service: InferenceService, recorded: str, context: KServeContext
 ) -> Iterator[Finding]:
-    """Report where a release that compares modes as text meets two names for the same one."""
+    """Report a recorded RawDeployment, and an annotation with the recorded mode's other name."""
     controller, mode = context.settings.controller, context.get_mode(service)
     releases = release_gaps.name_releases(Feature.NORMALIZED_MODE, context.reader)
     if recorded == "RawDeployment":
@@ -58,8 +72,8 @@ def _check_spelling(
         yield Finding.of(codes.RELEASE_MISREADS_STORED_MODE, service.ref, remedy=remedy, **releases)
     annotated = service.annotations.get(MODE_ANNOTATION, "")
     if configmaps.LEGACY_MODES.get(annotated, annotated) != mode:
-        return
-    if controller.has(Feature.MODE_REWRITE):
+        return  # no annotation, or one for another mode, which admission reports
+    if controller.has(Feature.MODE_REWRITE):  # the webhook replaces an old name before it compares
         annotated = mode
     if annotated != recorded:
         yield Finding.of(

@@ -170,7 +170,7 @@ def _select_component_hosts(context: RoutingContext, exposure: Exposure) -> dict
         host: Target(component, tag)
         for component in context.routed_components
         for tag, host in component_hosts.iter_knative_hosts(component, context)
-        if host != exposure.host and not private_hosts.is_covered(Target(component, tag), private)
+        if host != exposure.host and not private_hosts.is_private(Target(component, tag), private)
     }
 
 

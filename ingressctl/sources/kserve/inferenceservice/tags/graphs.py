@@ -1,12 +1,25 @@
-"""Decide which tags of a request to a graph reach their version at every step.
+"""Make a tagged request to a graph reach its version at every step, or fail.
 
-A *step* is a call of a service with tag routing. Those of nested graphs count too, because a router
-calls another one without a gateway. A step is *lost* if the tag header does not arrive at a route
-that reads it: a router or a transformer drops it, or the address has no such route. A lost step
-still *delivers* the tags of the only version that can answer it.
+A client selects a version of a model, such as a canary, with a *tag* in a request header. The
+request passes the graph's *router*, which calls the model. If the header has no effect on that
+call, the client would silently get another version's response. This module finds such calls, and
+has the tag refused instead. A graph passes the same tag to all its steps.
+
+A *step* is a router's call of a service with tag routing. The steps of nested graphs count too,
+because a router calls another one without a gateway. The header is *read* at a step if every router
+and transformer on the way forwards it, and the address has a route that selects or refuses every
+tag. Otherwise the step is *lost*. A lost step still *delivers* the tags of the only version that
+can answer it, such as ``stable`` beside a canary at 0%.
 
 A graph with a lost step gets a *filter*, which allows the delivered tags and refuses all others.
-ingressctl's router enforces it. For any other router, the graph's route does, if there is one.
+ingressctl's router enforces it, with status 400. The filter is in the graph file that the router
+mounts, so a change restarts no router. The graph's route, if there is one, enforces it instead for
+KServe's router, for a router that gets its graph as an argument, and for one of another release.
+
+While routers are being replaced, the earlier pods still serve, and what they forward cannot be
+looked up. The graph's status therefore has a *record*, the annotation that lists the steps that
+were not lost at the last reconcile. A step that is new to the record counts as lost until the
+earlier pods are gone. A graph that an earlier release reconciled may have no record at all.
 """
 
 from collections.abc import Iterator
@@ -68,27 +81,26 @@ class LostTag(Value, frozen=True):
 
 
 def find_lost(graph: Raw, reader: Reader) -> Iterator[LostTag]:
-    """Yield the steps that a tag would miss, unless they name one version. Raises ConfigError."""
+    """Yield the lost steps that have a canary, with their remedies. Raises ConfigError.
+
+    A step whose address names one version is left out, because its author chose that version.
+    """
     for step in router_headers.list_tagged_steps(graph, reader):
         is_pinned = step.called.role in ("canary", "tag", "revision")
         if is_pinned or not _has_canary(step.service):
             continue
-        remedies = (router_headers.check_forwarding(step, reader), _check_address(step, reader))
-        if remedy := "; also ".join(filter(None, remedies)):
+        if remedy := "; also ".join(_iter_remedies(step, reader)):
             yield LostTag(step.service.ref, step.header, remedy)
 
 
-def guard(graph: Raw, reader: Reader, now: datetime) -> TagGuard:
-    """Find the lost steps, and build their filters. Raises ConfigError.
-
-    The graph's status records the other steps, because a router's earlier pods cannot be read.
-    """
+def build_tag_guard(graph: Raw, reader: Reader, now: datetime) -> TagGuard:
+    """Return the filters for the lost steps, and the record of the others. Raises ConfigError."""
     steps = router_headers.list_tagged_steps(graph, reader, with_routers=reader.snapshot.is_live)
     recorded = _read_record(graph)
     lost = [
         step
         for step in steps
-        if not _is_read(step, reader)
+        if not _is_header_read(step, reader)
         or (_format_key(step) not in recorded and _may_lose_tag(step, reader, now))
     ]
     filters = _build_filters(graph, steps, lost, reader)
@@ -106,7 +118,7 @@ def list_router_filters(graph: Raw, reader: Reader) -> tuple[TagFilter, ...]:
     if not _has_own_router(reader):
         return ()
     steps = router_headers.list_tagged_steps(graph, reader)
-    lost = [step for step in steps if not _is_read(step, reader)]
+    lost = [step for step in steps if not _is_header_read(step, reader)]
     return _build_filters(graph, steps, lost, reader)
 
 
@@ -120,7 +132,7 @@ def list_foreign_tags(service: InferenceService, reader: Reader) -> tuple[str, .
         for graph in callers.list_calling_graphs(service, reader)
         for step in router_headers.list_tagged_steps(graph, reader)
         if step.service.ref != service.ref and step.header.lower() == header
-        for tag in _list_hosts(step.service, reader)
+        for tag in _list_tag_hosts(step.service, reader)
     }
     return tuple(sorted(tags))
 
@@ -154,8 +166,8 @@ def _may_lose_tag(step: TaggedStep, reader: Reader, now: datetime) -> bool:
 def _is_unchanged(step: TaggedStep, ref: Ref, reader: Reader, now: datetime) -> bool:
     """Return whether the update of a graph's routers leaves the step's header and address alone.
 
-    A graph from an earlier release has no record, and the upgrade restarts its routers. That is
-    all the update does unless the graph was just edited or gets the header from ingressctl.
+    Without a record, assume that an upgrade only restarts the routers, unless the graph was just
+    edited or ingressctl adds the header.
     """
     graph = reader.get(ref) if reader.settings.controller.workloads.obeys_flags else None
     if graph is None:  # KServe can update its routers before a loss is recorded
@@ -166,9 +178,17 @@ def _is_unchanged(step: TaggedStep, ref: Ref, reader: Reader, now: datetime) -> 
     return not is_added and used_backends.have_routers_reloaded(graph, reader, now)
 
 
-def _is_read(step: TaggedStep, reader: Reader) -> bool:
+def _is_header_read(step: TaggedStep, reader: Reader) -> bool:
     """Return whether the header arrives at a route that selects or refuses every tag."""
-    return not (router_headers.check_forwarding(step, reader) or _check_address(step, reader))
+    return not any(_iter_remedies(step, reader))
+
+
+def _iter_remedies(step: TaggedStep, reader: Reader) -> Iterator[str]:
+    """Yield what the user must change so that the header is read at a step."""
+    if remedy := router_headers.check_forwarding(step, reader):
+        yield remedy
+    if address_remedy := _find_address_remedy(step, reader):
+        yield address_remedy
 
 
 def _has_own_router(reader: Reader) -> bool:
@@ -213,18 +233,19 @@ def _build_filters(
         own_lost = [step for step in own if step in lost]
         # A step without a canary ignores the tags that are meant for another one.
         split = [step for step in own_lost if _has_canary(step.service)]
-        known = _list_known(own, reader, with_private=cluster_local.is_marked_private(graph))
+        known = _list_known_tags(own, reader, with_private=cluster_local.is_marked_private(graph))
         known += (tag for step in own_lost for tag in list_foreign_tags(step.service, reader))
-        delivered = set(known).intersection(*(_list_delivered(step, reader) for step in split))
+        delivered = set(known).intersection(*(_list_delivered_tags(step, reader) for step in split))
         allowed = tuple(tag for tag in dict.fromkeys(known) if tag in delivered)
-        hosts = _list_hosts((split or own_lost)[0].service, reader)
+        hosts = _list_tag_hosts((split or own_lost)[0].service, reader)
         error = header_rules.format_redirect("graph", hosts)
         filters.append(TagFilter(own[0].header, allowed, error))
     return tuple(filters)
 
 
-def _list_known(steps: list[TaggedStep], reader: Reader, *, with_private: bool) -> list[str]:
-    tags = [tag for step in steps for tag in _list_hosts(step.service, reader)]
+def _list_known_tags(steps: list[TaggedStep], reader: Reader, *, with_private: bool) -> list[str]:
+    """Return the tags of the steps' services. Only a private graph may reveal the private ones."""
+    tags = [tag for step in steps for tag in _list_tag_hosts(step.service, reader)]
     targets = (target for step in steps for target in _list_targets(step.service))
     tags += filter(None, (get_text(target, "tag") for target in targets)) if with_private else ()
     return list(dict.fromkeys(tags))
@@ -248,13 +269,13 @@ def _build_rules(
             yield header_rules.build_refusal(rule, item.header, item.error)
             continue
         own = [step for step in steps if step.header.lower() == item.header.lower()]
-        for tag in filter(item.refuses, _list_known(own, reader, with_private=False)):
+        for tag in filter(item.refuses, _list_known_tags(own, reader, with_private=False)):
             yield header_rules.build_refusal(rule, item.header, item.error, tag)
 
 
-def _list_delivered(step: TaggedStep, reader: Reader) -> frozenset[str]:
+def _list_delivered_tags(step: TaggedStep, reader: Reader) -> frozenset[str]:
     """Return the tags whose version answers a step although no route reads the header."""
-    service, called = step.service, _resolve(step, reader)
+    service, called = step.service, _identify_callee(step, reader)
     if read_mode(service.status) != "Standard":
         if called.role == "tag" and called.component == "predictor":
             return frozenset((called.variant,))
@@ -266,8 +287,8 @@ def _list_delivered(step: TaggedStep, reader: Reader) -> frozenset[str]:
     return delivery.list_for_address(service, called, step.call, service.status, reader)
 
 
-def _resolve(step: TaggedStep, reader: Reader) -> Identity:
-    """Return what a step calls. One that names a service calls the address in its status."""
+def _identify_callee(step: TaggedStep, reader: Reader) -> Identity:
+    """Identify the address that a step calls. For a serviceName, it is the one in the status."""
     service = step.service
     if step.call.host:
         return step.called
@@ -280,24 +301,24 @@ def _resolve(step: TaggedStep, reader: Reader) -> Identity:
     return found or step.called
 
 
-def _check_address(step: TaggedStep, reader: Reader) -> str:
-    """Return the fix if the header selects nothing at a step's address, or else ""."""
-    service, called = step.service, _resolve(step, reader)
+def _find_address_remedy(step: TaggedStep, reader: Reader) -> str | None:
+    """Return the fix if no route reads the header at a step's address."""
+    service, called = step.service, _identify_callee(step, reader)
     mode = read_mode(service.status)
     if called.role == "address" or (called.role == "alias" and mode != "Standard"):
-        return ""
+        return None
     name = service.name
     if mode == "Standard":
         if called.component == "transformer":
             if transformers.does_deployment_forward(service, reader):
-                return ""
+                return None
             if service.spec.transformer is None:  # it is being removed
                 return _AWAIT_TRANSFORMER
             return transformers.describe_remedy(service, mode, reader) or _AWAIT_TRANSFORMER
         if called.component == "predictor" and delivery.is_split(
             service, called, step.call, reader
         ):
-            return ""
+            return None
         if in_cluster.select(service, reader).gateway is None:
             return split_bypass.describe_remedy(service, reader)
         name = in_cluster.get_route_name(service)
@@ -324,10 +345,11 @@ def _has_canary(service: InferenceService) -> bool:
 
 
 def _list_targets(service: InferenceService) -> list[Raw]:
+    """Return the Knative traffic targets of the predictor, each a revision with a share or tag."""
     return list_items(get_mapping(service.status, "components", "predictor"), "traffic")
 
 
-def _list_hosts(service: InferenceService, reader: Reader) -> dict[str, str]:
+def _list_tag_hosts(service: InferenceService, reader: Reader) -> dict[str, str]:
     """Return the host of each tag that is not private."""
     if read_mode(service.status) == "Standard":
         public = names.read(service, "Standard", reader).hosts

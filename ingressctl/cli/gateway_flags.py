@@ -21,7 +21,7 @@ if TYPE_CHECKING:  # `explain` needs none of these without --send
 
 @dataclass(frozen=True, slots=True)
 class GatewayFlags:
-    """Where and how real requests are sent."""
+    """The flags with the gateway's address and the options for sending real requests."""
 
     gateway: Annotated[
         list[str],

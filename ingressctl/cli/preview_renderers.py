@@ -52,7 +52,7 @@ def _format_markdown_heading(environment: str) -> list[str]:
 
 
 class Renderer(Record):
-    """How one format prints a view, and what it needs from the command."""
+    """An output format: the function that prints a view, and the data that it needs."""
 
     render: Callable[[View, Printer], None]
     format_heading: Callable[[str], list[str]] = _format_heading

@@ -41,7 +41,7 @@ _USER_AGENT = {"User-Agent": f"ingressctl-probe/{__version__}"}
 
 
 class Options(Record):
-    """How to send the probes. `rate` is per second, for each port of an address."""
+    """The options for sending probes. `rate` is per second, for each port of an address."""
 
     rate: float
     response_seconds: float

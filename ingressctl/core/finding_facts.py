@@ -9,7 +9,7 @@ from ingressctl.core.results.outcome import Finding
 from ingressctl.finding_codes import codes
 
 LossEffect = Literal["split", "rule", "timeout"]
-"""What an unsupported feature takes with it: a backend's share, a whole rule, or a timeout."""
+"""The part of a route that is lost with an unsupported feature: a share, a rule or a timeout."""
 
 
 class Fact[T]:

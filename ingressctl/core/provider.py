@@ -90,7 +90,7 @@ class Readiness(Value, frozen=True):
     message: str = ""
     requeue_after: float | None = None
     wait: GatewayWait | None = None
-    """What the gateway still has to do, unless it has rejected the route."""
+    """The action that the route awaits from the gateway, unless the gateway has rejected it."""
 
     @classmethod
     def accepted(cls) -> Readiness:

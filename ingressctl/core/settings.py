@@ -12,7 +12,7 @@ from ingressctl.core.controllers.controller import Controller, Setup, describe
 
 Assume = Literal["ready", "observed"]
 Part = Literal["routes", "workloads", "rollouts", "serving"]
-"""What a controller can manage. "serving" is the objects of Knative Serving, and "rollouts" the
+"""A part that a controller manages. "serving" is Knative Serving's objects, and "rollouts" the
 split between the revisions of a service that KServe runs."""
 
 

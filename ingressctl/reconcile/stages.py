@@ -35,7 +35,7 @@ from ingressctl.sources import registry as source_registry
 
 
 class Built(Value, frozen=True):
-    """What a source desires for an object, and the rules by which that is written."""
+    """The state that a source desires for an object, and the policy for writing it."""
 
     obj: Raw
     outcome: Outcome

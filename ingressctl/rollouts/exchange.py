@@ -1,6 +1,6 @@
 """Pass pods from one version to the other, where there is no room for both at full size.
 
-Nobody knows how much room a cluster has: others take what is freed, and nodes arrive later. So the
+A cluster's free room is unknown: other pods take what is freed, and nodes arrive later. So the
 *giver* gives up only a pod whose traffic has moved to a ready pod of the *taker*. With a need of 4
 and room for 5, a step to 100 goes like this, and a rollback the other way:
 
@@ -22,7 +22,7 @@ from ingressctl.api.traffic import FULL_PERCENT
 from ingressctl.rollouts.pools import Pool, RolloutCapacity, count_part
 
 STOP_TIME = timedelta(minutes=5)
-"""How long a pod may take to terminate. It is Knative's default for the longest request."""
+"""The time that a pod may take to terminate. It is Knative's default for the longest request."""
 BY_PLAN = Exchange("the plan sets maxSurge", surge=0)
 
 

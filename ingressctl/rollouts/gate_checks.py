@@ -19,14 +19,14 @@ from ingressctl.rollouts.request_totals import Spans, Totals
 SCRAPE_DELAY = timedelta(minutes=1)
 """The time until a counted request is in Prometheus, which is its default scrape interval."""
 STABLE_WAIT = timedelta(minutes=2)
-"""How long a held canary waits for a request to the stable version before that is a problem."""
+"""The time after which a held canary reports that the stable version gets no requests."""
 
 _RESTORE = "restore them in Istio's Telemetry resources, or wherever else they are dropped"
 GAPS: Mapping[request_metrics.Gap, str] = {
     "codes": f"the gateway's series have no response codes; {_RESTORE}",
     "buckets": f"the gateway's series have no latency buckets; {_RESTORE}",
 }
-"""What the series can lack, as the cause and the remedy."""
+"""The cause and the remedy for each part that the series can lack."""
 
 _PARTS: Mapping[str, request_metrics.Part] = {
     "error-rate": "errors",
@@ -58,9 +58,9 @@ class GateCheck(NamedTuple):
     is_idle: bool = False
     """Whether the gateway reports that no request to the canary is in progress."""
     delay: timedelta = SCRAPE_DELAY
-    """How long the source may take to show a request that has ended."""
+    """The time that the source may take to count a request that has ended."""
     advice: str = ""
-    """What to do if the canary lacks requests, and the source shows none to the stable version."""
+    """The remedy if the canary lacks requests, and the source shows none to the stable version."""
 
 
 class CountedCheck(NamedTuple):

@@ -23,7 +23,7 @@ MAX_CHANCE_PER_CHECK = 0.15
 LONG_STEP = timedelta(minutes=15)
 """A step that lasts longer gives chance more tries, so it needs ever stronger evidence."""
 SHARED_MARGIN = 1.5
-"""How many times worse the canary must be than a stable version that is over the limit too."""
+"""The factor by which the canary must be worse than a stable version that is over the limit too."""
 MIN_REQUESTS = 20
 """The requests before any step passes, and after a failed check. A model that fails 30% of its
 requests answers that many in fewer than one of 1,000 tries."""
@@ -60,7 +60,7 @@ class Reading(NamedTuple):
 
 
 class Measurement(NamedTuple):
-    """What one check has read. A version without series has None."""
+    """One check's readings of the two versions. A version without series has None."""
 
     canary: Reading
     stable: Reading | None

@@ -1,4 +1,4 @@
-"""What an adapter observes about the pods of a rollout's two versions, and what it gets back."""
+"""An adapter's observations of the pods of a rollout's two versions, and the sizes it gets back."""
 
 from datetime import datetime, timedelta
 

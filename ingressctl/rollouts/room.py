@@ -14,7 +14,7 @@ from ingressctl.rollouts import exchange
 from ingressctl.rollouts.pools import Pool, RolloutCapacity, Sizing
 
 _RETRY_TIME = timedelta(minutes=1)
-"""How long a pod that fails or is refused may try again during the gap."""
+"""The time for which a pod that fails or is refused may try again during the gap."""
 _NO_STEP = Wait(Reason.CONFIGURATION, "a step above 0%, because the stable version needs the room")
 
 
@@ -76,5 +76,5 @@ def find_stall(pool: Pool, since: datetime) -> Stall | None:
     if pool.ready or (pool.placed and not (pool.failure or pool.shortage)):
         return None
     is_refused = pool.shortage and not pool.lacks_room
-    patience = _RETRY_TIME if pool.failure or is_refused else exchange.STOP_TIME
-    return Stall(str(pool.failure or pool.shortage or "it has no pod"), since, since + patience)
+    timeout = _RETRY_TIME if pool.failure or is_refused else exchange.STOP_TIME
+    return Stall(str(pool.failure or pool.shortage or "it has no pod"), since, since + timeout)

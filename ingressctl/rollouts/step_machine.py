@@ -33,7 +33,7 @@ from ingressctl.rollouts.gate_checks import GateCheck
 
 _ERROR_METRICS, _MOST = ("error-rate", "client-error-rate"), 0.5
 _SECOND_READ = timedelta(seconds=10)
-"""How soon a held canary's gates read again, while they wait for the stable counters to rise."""
+"""The interval between reads while a held canary's gates wait for the stable counters to rise."""
 
 
 class Decision(NamedTuple):

@@ -17,7 +17,7 @@ from ingressctl.api.records import replace
 _REGEX_SYNTAX = re.compile(r"[\\.+*?()|\[\]{}^$]")
 Part = Literal["requests", "errors", "client_errors", "durations"]
 Gap = Literal["codes", "buckets"]
-"""What a backend's series can lack: the response codes, or the histogram of durations."""
+"""A missing part of a backend's series: the response codes, or the histogram of durations."""
 Proxy = Literal["istio", "kourier", "built-in"]
 """The gateways whose pods the controller can read without Prometheus."""
 
@@ -39,7 +39,7 @@ _ENVOY_BOUNDS = (
     *(300, 600, 1800, UNANSWERED_SECONDS),
 )
 _SCRAPE_MEMORY = "7d"
-"""How long a series that ended with its gateway pod still shows which job scrapes that gateway."""
+"""The range in which to look for a gateway's scrape job, even in the series of deleted pods."""
 
 
 class Usage(NamedTuple):

@@ -1,4 +1,4 @@
-"""What each release of Knative Serving declares: fields, labels, annotations and settings.
+"""Load the fields, labels, annotations and settings of each release of Knative Serving.
 
 ``make upstream`` generates the files in ``upstream_data/`` from the release's tag. Most commands
 read only those of the newest release.

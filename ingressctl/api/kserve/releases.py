@@ -269,7 +269,7 @@ NO_FEATURES: Features = frozenset()
 
 
 class _Row(Record):
-    """How a release differs from the previous one, and the tag that its data is generated from."""
+    """A release's changes since the previous one, and the tag that its data is generated from."""
 
     name: str
     tag: str

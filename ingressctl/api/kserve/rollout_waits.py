@@ -7,7 +7,7 @@ from typing import NamedTuple
 STABLE_DOWN = "the stable model is down"
 STABLE_LOST = "the stable revision was lost, so no model serves"
 OVER_QUOTA = "exceeded quota"
-"""How the API server begins its refusal of a pod for which a ResourceQuota has no room."""
+"""The start of the API server's error for a pod that exceeds a ResourceQuota."""
 LONG_WAIT = timedelta(minutes=15)
 """From when a wait or a pause counts as long. The Cluster Autoscaler gives a new node that time."""
 
@@ -45,7 +45,7 @@ _STARTS = (Reason.STARTING, Reason.IDLE, Reason.CAPACITY)
 
 
 class Lack(Enum):
-    """What keeps a pod from being created or scheduled. The value is the remedy."""
+    """The reason that a pod cannot be created or scheduled. The value is the remedy."""
 
     QUOTA = "raise that ResourceQuota"
     NODE = "add a node that fits"

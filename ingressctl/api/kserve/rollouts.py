@@ -96,7 +96,7 @@ class Observed(msgspec.Struct, frozen=True, omit_defaults=True, rename="camel"):
     is_halted: bool = False
     """Whether KServe or Knative is overdue. Reporting that is a write too, so it is stored."""
     overdue_action: str = ""
-    """What it has failed to do, which `check` reports."""
+    """The action that KServe or Knative has not taken in time, which `check` reports."""
     edit: str = ""
     """The service's generation, and a hash of its plan."""
     pins: Mapping[str, Pin] = {}
@@ -392,7 +392,7 @@ class RolloutState(msgspec.Struct, frozen=True):
     """The metrics of the canary's requests, for built-in gates."""
     stable_series: tuple[Series, ...] = ()
     gateways: tuple[Gateway, ...] = ()
-    """Where to read those series, if the controller has no Prometheus."""
+    """The gateways to scrape for those series, if the controller has no Prometheus."""
     probed_until: datetime | None = None
     """When Knative's network layer last probed the routes, which the gateway counts as requests.
     It lies in the future while the probes go on."""

@@ -1,4 +1,4 @@
-"""What each release of KServe declares: fields, keys, defaults, runtimes and presets.
+"""Load the fields, keys, defaults, runtimes and presets of each release of KServe.
 
 ``make upstream`` generates the files in ``upstream_data/`` from the release's tag. They are part of
 the package, and each is read when it is first needed. Most commands need those of two releases: the

@@ -105,7 +105,7 @@ def _render(
 
 
 def _list_notes(result: RenderResult, context: CommandContext) -> Iterator[str]:
-    """Yield what a reader would look for in the output in vain."""
+    """Yield a note for each object that the user may expect, but that the output lacks."""
     if result.provider != provider_output.XDS:  # that has no objects per service, and all splits
         yield from render_notes.explain_missing_routes(result, context.read(result.snapshot))
         yield from render_notes.locate_splits(result)

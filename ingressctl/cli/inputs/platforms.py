@@ -50,15 +50,15 @@ _PLATFORM_FIELDS = (
 
 
 class _Platform(Record):
-    """What is known about the controllers on one side of a change."""
+    """The known facts about the controllers on one side of a change."""
 
     layers: tuple[Layer, ...]
     """The flag values below those of the command line, in order of precedence."""
     release: FoundRelease | None
     evidence: tuple[Evidence, ...] = ()
-    """What shows who runs the services, the baseline's first."""
+    """The signs of which controller runs the services, starting with those of the baseline."""
     kserve_installer: str = ""
-    """What installs KServe in the files, if nothing else shows a set-up."""
+    """The object that installs KServe in the files, if nothing else shows a set-up."""
 
 
 class Resolver(Record):

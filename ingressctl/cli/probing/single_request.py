@@ -36,7 +36,7 @@ _MIN_SECRET_LENGTH = 6
 
 
 class Exchange(Record):
-    """What was predicted for a request, and what happened. `origin` is "" if it was not sent."""
+    """A request's prediction and its real result. `origin` is "" if it was not sent."""
 
     origin: str
     predicted: str

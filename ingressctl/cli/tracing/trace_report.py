@@ -32,7 +32,7 @@ class Question(Record):
     output_format: Literal["text", "json"]
     shows_skipped_rules: bool
     sending: GatewayFlags | None = None
-    """How to send the request, or None without --send."""
+    """The flags for sending the request, or None without --send."""
     has_forwarded_port: bool = False
 
 

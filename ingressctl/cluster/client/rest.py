@@ -46,7 +46,7 @@ RELOAD_EVERY = 10.0
 CLOCK_SYNC_SECONDS = 30.0
 """Interval between measurements of the API server's clock offset."""
 _DATE_ERROR = timedelta(seconds=2)
-"""How far a Date header can lag, by its whole seconds and the time that the response takes."""
+"""The largest lag of a Date header, which is truncated to seconds and takes time to arrive."""
 
 
 _log = logging.getLogger(__name__)

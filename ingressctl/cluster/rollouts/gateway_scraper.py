@@ -26,9 +26,9 @@ TIMEOUT_SECONDS, CONNECT_SECONDS = 5.0, 2.0
 MAX_RESPONSE_BYTES = 2 << 20
 MAX_REASON_LENGTH = 200
 LIST_SECONDS = 5.0
-"""How long rollouts share one list of a gateway's pods."""
+"""The time for which rollouts share one list of a gateway's pods."""
 SCRAPES_PER_SECOND, SCRAPE_BURST = 4, 100
-"""How often the rollouts of one namespace may read a gateway pod, however many they are."""
+"""The rate limit for scraping a gateway pod, which all rollouts of one namespace share."""
 
 _NAME_GATEWAYS = (
     "name every gateway's Service in the chart value rolloutGateways, or set prometheusUrl"

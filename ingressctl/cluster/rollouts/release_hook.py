@@ -31,12 +31,12 @@ from ingressctl.core.results.outcome import Event
 MAX_CONCURRENT_SERVICES = 8
 POLL_SECONDS = 1.0
 TIMEOUT_SECONDS = 40.0
-"""How long to wait while no service advances. The hook's four attempts fit in Helm's timeout."""
+"""The timeout while no service advances. The hook's four attempts fit in Helm's timeout."""
 _STILL_RUNNING = "a controller still runs its plan; uninstall that first, or remove the plan"
 
 
 class Release(Record):
-    """What became of one service. `problem` says why it still holds back its latest revision."""
+    """The result for one service. `problem` says why it still holds back its latest revision."""
 
     ref: Ref
     problem: str = ""

@@ -42,7 +42,7 @@ Role = Literal["address", "component", "canary", "former", "alias", "tag", "revi
 
 
 class Identity(Value, frozen=True):
-    """What an address leads to, in an InferenceService, a graph or a Knative Service.
+    """The part of an InferenceService, a graph or a Knative Service that an address leads to.
 
     The roles are:
 

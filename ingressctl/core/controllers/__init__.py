@@ -1,1 +1,1 @@
-"""What a cluster's controllers can do, and which remedies therefore work in it."""
+"""The capabilities of a cluster's controllers, and the remedies that therefore work in it."""

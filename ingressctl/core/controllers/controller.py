@@ -66,7 +66,7 @@ class WorkloadWriter(Record, kw_only=True):
     waits_for_graph_routers: bool
     """Whether a graph is Ready only once its router has a ready pod."""
     keeps_plan_off_pods: bool
-    """Whether it leaves a rollout plan's annotation out of the pods without being told to."""
+    """Whether it leaves a rollout plan's annotation out of the pods by default."""
 
 
 class Controller(Record, kw_only=True):

@@ -4,7 +4,7 @@ from enum import Enum, auto
 
 
 class GatewayWait(Enum):
-    """What a gateway still has to do for a route. A rejected route waits for none of these."""
+    """An action that a route awaits from its gateway. A rejected route awaits none of these."""
 
     FIRST_REPORT = auto()
     """Write a status, which every new route lacks."""

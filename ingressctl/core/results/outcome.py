@@ -236,7 +236,7 @@ class Outcome(Value, frozen=True):
     blocked: tuple[Ref, ...] = ()
     """Children that were not declared, because an object of that name is not the owner's."""
     gateway_wait: GatewayWait | None = None
-    """What `ready_condition` waits for, if only a gateway keeps it from being True."""
+    """The awaited action, if only a gateway keeps `ready_condition` from being True."""
     defers_record: bool = False
     """Whether new rules alone are no reason to write the route record, as a write may do harm."""
 

@@ -1,4 +1,4 @@
-"""What an edit between two valid versions of an object does to its requests."""
+"""The harm that an edit between two valid versions of an object does to its requests."""
 
 from enum import Enum, auto
 
@@ -10,7 +10,7 @@ from ingressctl.finding_codes import codes
 
 
 class Severity(Enum):
-    """How the webhook responds to a harm."""
+    """The webhook's response to a harm."""
 
     WARNING = auto()
     """It admits the edit."""

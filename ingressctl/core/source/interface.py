@@ -199,7 +199,7 @@ class RolloutPrediction(Record, kw_only=True):
 
 
 class ServedRollouts(Record, kw_only=True):
-    """What Knative's objects show of a rollout. Each function first takes the planned object."""
+    """Functions that read a rollout from Knative's objects. Each first takes the planned object."""
 
     read_service: Callable[[Raw, str, Reader], Raw]
     """Returns a component's Knative Service, with the traffic that applies."""

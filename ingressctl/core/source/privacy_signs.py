@@ -89,7 +89,7 @@ def has_private_explainer(obj: Raw, reader: Reader) -> bool:
 
 
 def find_ignored_authentication(obj: Raw, reader: Reader) -> Finding | None:
-    """Return the annotation of a service or graph that demands credentials in vain."""
+    """Report an annotation of a service or graph that demands credentials, but has no effect."""
     if kind_of(obj) not in (INFERENCE_SERVICE, INFERENCE_GRAPH):
         return None
     annotations = get_mapping(obj, "metadata", "annotations")

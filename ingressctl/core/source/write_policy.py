@@ -8,7 +8,7 @@ from ingressctl.core.values import Value
 
 
 class Translator(Enum):
-    """Who turns a source's routes into the objects of a gateway."""
+    """The code that turns a source's routes into the objects of a gateway."""
 
     PROVIDER = auto()
     """The pipeline calls a provider. Writes and deletions then wait for the gateway to settle."""

@@ -12,7 +12,7 @@ from ingressctl.extensions.serving.activator import affinity
 MAX_REQUESTS = 10_000
 
 RAMP_START, RAMP_STEP, RAMP_STEP_SECONDS = 100, 5, 0.1
-"""How many queued requests may run at the start of a ramp, and how fast that number grows."""
+"""The number of queued requests that may run at the start of a ramp, and its rate of growth."""
 
 
 class UnavailableError(Exception):

@@ -1,4 +1,4 @@
-"""What Argo CD and Flux do differently from a plain apply, as far as a stored object shows it."""
+"""Read from a stored object how Argo CD or Flux departs from a plain apply."""
 
 from ingressctl.api.refs import Raw, annotations_of, labels_of
 from ingressctl.core.drift import managed_fields

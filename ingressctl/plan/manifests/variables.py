@@ -21,7 +21,7 @@ REMEDY = "define it in Flux's postBuild, which -R applies, or substitute it firs
 _PLACEHOLDERS = frozenset(f"${{{name}}}" for name in PLACEHOLDERS)
 _IDENTITY_FIELDS = (("metadata", "name"), ("metadata", "namespace"))
 _OTHER_VARIABLE = re.compile(r"\$\w+|\$\(\w+\)|<[\w -]+>|%\w+%|@\w+@|__\w+__", re.ASCII)
-"""What envsubst, kustomize or sed would replace. Elsewhere than in a name, it may be plain text."""
+"""A placeholder for envsubst, kustomize or sed. Outside a name, it may be plain text."""
 _DEFAULT = re.compile(r":?[=-](.*)", re.DOTALL)
 _REPLACEMENT = re.compile(r"/([/#%]?)([^/]+)/?(.*)")
 _SUBSTRING = re.compile(r": *(-?\d{1,9})(?:: *(-?\d{1,9}))?")

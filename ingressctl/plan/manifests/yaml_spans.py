@@ -44,7 +44,7 @@ def parse(text: str) -> list[Node]:
 
 
 Identity = tuple[str, str]
-"""What tells a list item from its siblings: a field and its value, or a kind of item and text."""
+"""The key of an item in its list: a field and its value, or a kind of item and text."""
 
 NAMED = frozenset({"name", "flag"})
 """The kinds of identity that an item keeps through every edit."""

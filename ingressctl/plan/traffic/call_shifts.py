@@ -15,7 +15,7 @@ from ingressctl.plan.traffic.routing_state import RoutingState
 
 
 class CallShift(NamedTuple):
-    """Where the requests that pass a component end, before and after a change."""
+    """The backends of the requests that pass a component, before and after a change."""
 
     component: str
     old: Destination

@@ -433,7 +433,7 @@ def _iter_with_ports(
 
 
 def _is_internal(state: RoutingState, host: str) -> bool:
-    """Return whether the host is a revision's private one, for the activator and the autoscaler."""
+    """Return whether the host is the private one that a revision's activator and autoscaler use."""
     if "-private." not in host:
         return False
     routes = {rule.source for item in state.hosts.get(host, ()) for rule in item.rules}

@@ -49,7 +49,7 @@ class Decision(Record):
     """Violations that the stored object already has and that the update does not touch."""
     warnings: tuple[Finding, ...] = ()
     risks: tuple[Finding, ...] = ()
-    """The warnings that also deserve an Event, because nobody reads a deployer's."""
+    """The warnings that also deserve an Event, because a deployer shows them to no user."""
 
 
 def apply_defaults(obj: Raw, old: Raw | None, reader: Reader, user: str = "") -> Raw:

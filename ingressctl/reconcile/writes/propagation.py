@@ -263,7 +263,7 @@ def is_unreported(result: ReconcileResult, settings: Settings) -> bool:
 
 
 def mark_unreported(status: Mapping[str, Any], result: ReconcileResult) -> Mapping[str, Any]:
-    """Return the status with its route condition Unknown, for the same reason."""
+    """Set the route condition of a status to Unknown, and keep its reason."""
     kind = result.outcome.ready_condition
     found = conditions.get_condition(status, kind)
     reason, message = str(found["reason"]), str(found.get("message") or "")

@@ -3,7 +3,7 @@
 The same body is never sent twice for one resource version. Fields left by other managers are
 removed once, and any remaining difference is reported and tolerated. If another field manager
 reverts an object three times in a minute, writes to it pause. An edit of KServe's ConfigMap ends
-every pause, because that is where KServe is told to stop writing routes.
+every pause, because that ConfigMap has the setting that stops KServe from writing routes.
 """
 
 from collections.abc import Iterable, Mapping, Sequence

@@ -12,7 +12,7 @@ from difflib import Match, SequenceMatcher
 _MAX_PIECE = 150
 """The most lines of either text that difflib compares at once."""
 _MAX_DEPTH = 6
-"""How often a piece is cut at rare lines before it is cut into equal parts."""
+"""The depth of recursion after which a piece is cut into equal parts instead of at rare lines."""
 
 _Pair = tuple[int, int]
 """The positions of a line in the old and in the new text."""

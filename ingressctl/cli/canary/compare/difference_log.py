@@ -59,7 +59,7 @@ class DifferenceLog:
 
 
 def _format_line(request: Request) -> bytes:
-    """Return a line from which -d reads the same request, for the same path."""
+    """Format a request as a line that -d can replay at the same path."""
     if request.json_bytes:
         return envelopes.wrap_binary(request.content)
     if request.url:

@@ -33,7 +33,7 @@ class Rendered(NamedTuple):
 def render(
     chart: Chart, *, may_download: bool, variant: capabilities.Variant | None = None
 ) -> Rendered:
-    """Return the output of ``helm template``, for the assumed cluster or a variant of it."""
+    """Run ``helm template`` with the assumed cluster or a variant of it, and return its output."""
     if chart.error:
         return Rendered(error=chart.error)
     if not (program := shutil.which("helm")):

@@ -227,7 +227,7 @@ def _check_webhook_services(installation: Installation, context: CheckContext) -
 
 
 def _suggest_for_stopped(webhook: Raw, context: CheckContext) -> str:
-    """Return the remedy for a webhook without pods. Deleting one of ours can release a model."""
+    """Return the remedy for a webhook without pods. Deleting ingressctl's can release a model."""
     if not str(webhook.get("name")).endswith(".ingressctl.dev"):
         return (
             "start the webhook's pods, or delete the webhook configuration if ingressctl "

@@ -42,7 +42,7 @@ class _Address(NamedTuple):
 
 
 class _Listener(NamedTuple):
-    """How an address serves a host. `has_https` is None if that is unknown."""
+    """The listener that serves a host at an address. `has_https` is None if that is unknown."""
 
     has_https: bool | None
     has_redirect: bool

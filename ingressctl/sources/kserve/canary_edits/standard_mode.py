@@ -67,7 +67,7 @@ def _check_served(
 ) -> CanaryError | None:
     """Return an error if a canary to be promoted has a weight, but has received no traffic.
 
-    A canary at 0% passes, because nobody expects it to have served.
+    A canary at 0% passes, because it is not expected to have served.
     """
     if not any(item.trafficPercent for item in service.canaries if item.predictor.name == name):
         return None

@@ -51,7 +51,7 @@ class TaggedStep(Value, frozen=True):
 
 
 class TagGuard(Value, frozen=True):
-    """What a graph's status, routers and route need so that a tag reaches its version or fails."""
+    """The status record, filters and rules that make a graph's tag reach its version or fail."""
 
     record: str = ""
     """The value of the status annotation with the steps that get the header."""

@@ -12,7 +12,7 @@ from ingressctl.sources.kserve.rollouts import model_identity
 
 
 def check_edit(before: ServiceScope, after: ServiceScope) -> Iterator[Finding]:
-    """Warn of adding, changing or removing a plan, for the components that keep their model."""
+    """Warn that an edit of the plan also replaces the pods of components that keep their model."""
     old, new = (scope.service.annotations.get(PLAN_ANNOTATION) for scope in (before, after))
     if old == new or before.service.stopped or not _is_copied(after):
         return

@@ -56,7 +56,7 @@ def check(scope: GraphScope) -> RouterUpdate:
 
 
 def _iter_steps(scope: GraphScope, router: Raw) -> Iterator[tuple[str, Raw]]:
-    """Yield the host that the router calls and the service, for the steps that KServe resolves."""
+    """Yield the called host and the service of each step whose address KServe resolves."""
     called = {call.field: call.host for call in calls.list_calls(router)}
     for call in calls.list_calls(scope.graph.raw):
         if not (call.target and call.target.group_kind == inferenceservices.KIND):

@@ -49,7 +49,7 @@ class StatusDraft:
     """The sizes that a rollout gives to the predictor, and to its canary by name."""
     alias_wait: AliasWait = NO_WAIT
     gateway_wait: GatewayWait | None = None
-    """What IngressReady waits for, if only a gateway keeps it from being True."""
+    """The awaited action, if only a gateway keeps IngressReady from being True."""
 
     @classmethod
     def of(cls, service: InferenceService, reader: Reader) -> StatusDraft:
@@ -118,7 +118,7 @@ class Forwarding(Value, frozen=True):
 
 
 class Tags(Value, frozen=True):
-    """How a service's tags are routed: for which components, by which header and at which hosts.
+    """The components, the header and the hosts of a service's tag routing.
 
     The tags' names are `stable` and those of the variants. In Knative mode, they come from the
     components' traffic instead; see `tags.knative_rules`.
@@ -136,7 +136,7 @@ class Tags(Value, frozen=True):
 
 
 class TagCallers(Value, frozen=True):
-    """What the transformer, the explainer and graphs do with the service's tag header."""
+    """The handling of the service's tag header by its transformer, its explainer and graphs."""
 
     is_forwarded: bool = False
     """Whether the transformer forwards it. In Knative mode, that describes only its spec."""

@@ -1,7 +1,7 @@
 """Decide whether the owner has asked for the outage with which `maxSurge: 0` replaces a last pod.
 
 An edited runtime, an upgrade of KServe or an edit of the plan can make a new version too, at a time
-that nobody chose. So only another spec, `attempt` or `skip` allows an outage, and each allows
+that no user chose. So only another spec, `attempt` or `skip` allows an outage, and each allows
 one. A revert to the spec that serves anyway allows none.
 """
 

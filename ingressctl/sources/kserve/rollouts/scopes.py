@@ -19,7 +19,7 @@ def build(obj: Raw, reader: Reader) -> ServiceScope | None:
         mode = deployment_modes.resolve(service, config, reader)
     except FieldTypeError, ConfigError:
         return None
-    # A controller is not told KServe's release, and those before 0.16 still use the old names.
+    # A controller does not know KServe's release, and those before 0.16 still use the old names.
     if legacy := [
         name for name, _ in service.components if _has_legacy_name(service, name, reader)
     ]:

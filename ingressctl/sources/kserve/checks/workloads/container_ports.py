@@ -103,7 +103,7 @@ def _check_conflicts(pod: _Pod) -> Iterator[Finding]:
 
 
 def _check_exposed_port(pod: _Pod) -> Iterator[Finding]:
-    """Compare the port that receives the requests with the one that the server is told to use."""
+    """Compare the port that receives the requests with the one in the server's settings."""
     server = pods.find_exposed_container(pod.containers)
     if not pod.exposed_ports and any(item.get("ports") for item in pod.containers):
         return  # a sidecar may receive the requests

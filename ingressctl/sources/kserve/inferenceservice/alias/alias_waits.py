@@ -19,7 +19,7 @@ from ingressctl.sources.kserve.inferenceservice.alias.local_gateway import Local
 
 
 class AliasWait(Value, frozen=True):
-    """What must stay as it is, because the alias is new or changes its target."""
+    """The changes that are held back, because the alias is new or changes its target."""
 
     now: datetime | None = None
     """None for a service that is not reconciled in Standard mode."""

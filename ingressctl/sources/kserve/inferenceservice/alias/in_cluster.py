@@ -47,7 +47,7 @@ ANNOTATION_PATH = f"metadata.annotations[{ANNOTATION}]"
 
 
 class InClusterRouting(Value, frozen=True):
-    """How a Standard-mode service's in-cluster calls are split."""
+    """The gateway, if any, that splits a Standard-mode service's in-cluster calls."""
 
     candidate: LocalGateway | None = None
     """The gateway to probe, unless a setting or a policy rules out a route there."""

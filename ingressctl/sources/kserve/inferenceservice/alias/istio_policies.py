@@ -14,7 +14,7 @@ from ingressctl.core.routing.network_policies import Pods, match_all, match_any,
 from ingressctl.core.snapshot import Reader
 
 _UNCHANGED_FIELDS = {"methods", "notMethods", "paths", "notPaths", "ports", "notPorts"}
-"""What a predictor's sidecar sees of a request, whether or not that has passed the gateway."""
+"""The policy fields that match a request equally, whether or not it has passed the gateway."""
 
 
 class Calls(NamedTuple):
@@ -30,7 +30,7 @@ class Calls(NamedTuple):
 
 
 class _Effect(NamedTuple):
-    """How an AuthorizationPolicy bears on some calls."""
+    """The effect of an AuthorizationPolicy on some calls."""
 
     policy: Ref
     is_allow: bool

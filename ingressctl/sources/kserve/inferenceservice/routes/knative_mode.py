@@ -42,7 +42,7 @@ class Selection(Value, frozen=True):
     routes: tuple[Route, ...] = ()
     keep: PrunePolicy = PrunePolicy()
     exposure: knative_routes.Exposure | None = None
-    """Where the service is reached. It is None if it has no route, or if `path_error` is set."""
+    """The service's addresses. It is None if it has no route, or if `path_error` is set."""
     path_error: str = ""
     verdict: Readiness = Readiness.accepted()
     """Whether the gateway serves the route. It is asked only if no component is awaited."""
@@ -53,7 +53,7 @@ class Selection(Value, frozen=True):
 
 
 class _VisibilityChange(NamedTuple):
-    """What an unready service cannot postpone."""
+    """The effects of a change of visibility, which apply even while the service is unready."""
 
     moves_url: bool = False
     rebuilds_route: bool = False

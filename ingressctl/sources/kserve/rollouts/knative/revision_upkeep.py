@@ -36,7 +36,7 @@ _SHORTEST_WINDOW = "6s"
 
 
 class Upkeep(Value, frozen=True):
-    """What a rollout needs of a component's revisions. The default needs nothing."""
+    """A rollout's requirements for a component's revisions. The default has none."""
 
     scales: Mapping[str, Scale | None] = {}
     """The size of each revision that needs one. None, and other revisions, get their own size."""
@@ -109,7 +109,7 @@ def is_parked(scope: ServiceScope, name: str) -> bool:
 
 
 class _Action(Enum):
-    """What becomes of a revision's overrides."""
+    """The change to make to a revision's overrides."""
 
     PARK = auto()
     HOLD = auto()

@@ -18,7 +18,7 @@ from ingressctl.sources.kserve.rollouts.pinned_routes.revisions import Component
 
 NOTICE = f"; the rollout has halted ({codes.KSERVE_IGNORES_ROLLOUT})"
 RESPONSE_TIME = timedelta(minutes=2)
-"""How long a service may go without an edit or progress before its rollout counts as halted."""
+"""The time without an edit or progress after which a service's rollout counts as halted."""
 
 
 def wait_for_revision(scope: ServiceScope, component: Component) -> Wait:

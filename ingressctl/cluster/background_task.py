@@ -1,4 +1,11 @@
-"""The interface of the work that the controller does between reconciles."""
+"""The interface of the work that the controller does between reconciles.
+
+Reconcilers do no I/O. Probes, rollout gates, Secret loading, the mass-change guard, the autoscaler
+and image resolution are subclasses of `BackgroundTask`. The loop calls their hooks around each
+write, when an object is deleted and when leadership changes. A reconciler requests the work in its
+outcome, reads the latest result from the snapshot, and is requeued when the result changes. A task
+that a source needs is created in `controller.source_tasks`.
+"""
 
 import asyncio
 from typing import Protocol

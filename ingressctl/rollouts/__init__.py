@@ -26,4 +26,15 @@ The stored formats are in `api.kserve`: the plan, the progress and the record of
     pinned    a Knative Route whose traffic ingressctl writes, although KServe owns the Service
     frozen    a Route that Knative no longer updates, because it names an unready revision
     parked    a revision without traffic that is kept at zero pods, to make room for another
+
+Commands import neither the engine nor an adapter. They read the stored progress, and get the served
+status, the prediction, `abort` and `promote` through the `Source`.
+
+To add a wait, give it a `Reason` in `api.kserve.rollout_waits`, whose properties say whether it
+times out or restarts a pause. Return the `Wait` from the adapter that observes its cause, and add
+that cause to `tests/simulator/failures.py`.
+
+To add a built-in gate, name its metric in `api.kserve.rollout_plans`, build its query in
+`gate_checks`, and compute its value and counters in `request_totals`. Then add a healthy and a bad
+canary to the benchmark `gate-odds`.
 """

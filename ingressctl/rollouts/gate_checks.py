@@ -1,4 +1,14 @@
-"""Build the queries of a rollout's gates, and judge their results."""
+"""Build the queries of a rollout's gates, and judge their results.
+
+A step with the weight 0 skips built-in gates, unless the canary gets shadow traffic, which Istio
+does not report. Requests that select the canary by tag count. If the stable version gets no
+requests, `client-error-rate` uses its last hour, or else a rate of 0. At 100%, after an earlier
+step with traffic, it passes instead.
+
+Knative's network layer probes a route after each change, and the gateway counts those probes as
+requests. The gates therefore take no requests as evidence from a period in which the KIngress was
+not Ready, or with Prometheus from the minute after it.
+"""
 
 import math
 from collections import defaultdict

@@ -3,6 +3,23 @@
 A gate that is over its limit keeps a tally, to which each check adds the requests that are new.
 The check fails if chance and the stable version's own results do not explain the tally's pending
 requests. That uses them up, so the next failed check needs others.
+
+Suppose that `max` is 0.01, that 12 of the canary's 140 requests failed, and 1 of the stable
+version's 1,260. That check fails, because both of these are true:
+
+1. The canary has more bad requests than chance can explain. With 3 of 140, it would be over the
+   limit too, but that could be chance, so the step would wait.
+2. The stable version is within the limit, so the new model is the likely cause. If the stable
+   version is over the limit too, the canary must be at least 1.5 times as bad. If it now has too
+   few requests to tell, the controller uses its results of the last hour.
+
+After a failure, the step waits to see whether the errors continue: `MAX_PROBATION` for each failed
+check, and until the canary has had `MIN_REQUESTS` more. The failures are forgotten after `MEMORY`,
+or once all the canary's requests since the problem began are within the limit together.
+
+If the stable version gets much less traffic than the canary, as at 100%, it cannot show whether an
+outage hits both versions. Only one check may then fail in `OUTAGE_SPACING`, so that a short outage
+causes no rollback.
 """
 
 import math

@@ -10,6 +10,9 @@ must have ended. With a timeout of 60 s and a sample of 60 s:
 
 Only the first share and the last one wait for that, so that a plan of many steps stays short. No
 step waits while Envoy reports that no request is open.
+
+Without a route timeout, Envoy's growing backlog holds the step, but Istio shows nothing until
+clients leave.
 """
 
 import math

@@ -6,6 +6,10 @@
     restarting  1             0             0%               the stable version is ready
 
 A pod is asked for only once the other version's has gone, or has had `STOP_TIME` to go.
+
+The stable version starts again after a rollback, under a plan whose last step is 0, and for a
+revert or a newer model during the rollout. It also does after a change of leader before the
+comparison, which loses the recorded answers. The rollout then starts over.
 """
 
 from datetime import datetime

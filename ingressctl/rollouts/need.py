@@ -6,6 +6,10 @@ While traffic moves, the need only rises, because the rollout's own minima hide 
 takes the lower figure, since every version with traffic keeps its autoscaler, which corrects that.
 In a rest both autoscalers are free, so the need takes the higher figure, in both directions.
 Lack of room never lowers it, except with `maxSurge: 0` (`exchange.limit_need`).
+
+A rise of the load raises the need as soon as the canary asks for a pod above its minimum, even if
+the stable version's spare pods hide it. No autoscaler shows a smaller rise, so a rollback can lack
+those pods until they have loaded.
 """
 
 from datetime import datetime

@@ -2,6 +2,10 @@
 
 A version without traffic has no pod, not even a Pending one, that the other could need. The gap of
 `maxSurge: 0` is the only exception, and it lasts only while the new pod makes progress.
+
+A rejected or aborted model, or a predictor whose canary has succeeded, is stopped as soon as a pod
+of either version lacks room or the quota is full. A canary that has no share yet is stopped while
+the stable version has no room for any pod.
 """
 
 from datetime import datetime, timedelta

@@ -15,6 +15,11 @@ A rollout *rests* once no traffic has moved for `LONG_WAIT`, or for one autoscal
 version has all of it. The need then follows the autoscalers down, and only a stable version that
 an abort would overload stays above the owner's minimum. A higher `minReplicas` may have hidden the
 load. So one window after it is lowered, a short rest begins, and the need is measured again.
+
+A version that gives up a pod is capped until one autoscaler window after that pod has gone, and for
+`exchange.STOP_TIME` plus one window at most. A Standard-mode canary gets the predictor's
+autoscaler, but one on memory only at 100%. With `--compat kserve`, an edit that ends the rollout
+returns all traffic at once (IC7225).
 """
 
 from datetime import datetime

@@ -16,6 +16,11 @@ Too many failed or inconclusive checks lead to RolledBack. The caller sends the 
 
 A canary is *watched* whenever it has traffic outside of a pause and is not accepted: during a wait,
 and after a last step below 100. Crashes and failed checks still count then.
+
+A step's pause starts once the canary serves the step's full weight, and none of its pods runs an
+earlier model. A wait or a write of the routes suspends the pause. It starts over if an edit
+replaces the canary's pods, or if built-in gates read a gateway whose series may have moved, such as
+Envoy Gateway. After a crash that the plan tolerates, the step lasts at least one more `interval`.
 """
 
 from datetime import datetime, timedelta

@@ -3,6 +3,9 @@
 When thousands of routes are rewritten, gateways need time to accept them all. That is normal and
 should not make their owners' statuses flap. A new service would report the same wait with a write
 and a Warning, only to replace them a moment later.
+
+A new service's first status and its URL are never deferred, because they pin the deployment mode,
+the runtime and the host.
 """
 
 import time

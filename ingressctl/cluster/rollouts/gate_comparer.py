@@ -1,4 +1,14 @@
-"""Compare a canary with its stable version for a rollout, within bounds that all rollouts share."""
+"""Compare a canary with its stable version for a rollout, within bounds that all rollouts share.
+
+A comparison starts when both versions are ready and neither has a pod of an earlier model, for
+which it waits up to its `timeout`. It starts over if the controller restarts, or if either version
+or `compare` is edited meanwhile. It is inconclusive if such a pod has appeared by the end, or if
+the controller's sidecar reached no pod of the canary. A result belongs to the canary's model, and
+survives restarts and restores.
+
+Comparisons beyond the limits of this module wait for their turn. One that turns out to be large
+starts over once it has its turn.
+"""
 
 import asyncio
 import logging

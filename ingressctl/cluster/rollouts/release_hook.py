@@ -2,6 +2,11 @@
 
 A pin or a hold that stays keeps every later model from serving, and removing it gives the latest
 revision all traffic. So where that revision is not accepted, the service ends with a hold at 0.
+
+The hook also corrects KServe's `latestRolledoutRevision`, and `release_pods` restores each
+revision's own size. Under a full quota KServe cannot update the Knative Service, so the hook writes
+its traffic. A later installation removes the hold from the component that the plan controls, once
+it has accepted a model.
 """
 
 import asyncio

@@ -1,6 +1,14 @@
 """Map Ingress annotations to their controllers, and identify those that may restrict access.
 
 A controller silently ignores the annotations of the others, as do other kinds of gateway.
+
+An annotation belongs to a controller if its prefix is a known one, or if its key has a word such as
+`ingress`, `gateway` or `auth`. If the Ingress's controller is an unknown product, every prefix
+counts, except those of tools such as Helm and Istio.
+
+Middlewares, plugins and BackendConfigs are not read, so their names decide: `compress` is harmless,
+and `basic-auth` protects a URL. Kong's annotations also apply to an HTTPRoute, unless
+`gatewayImplementation` or the GatewayClass names another product.
 """
 
 import re

@@ -1,4 +1,10 @@
-"""The result of a reconcile. Reconcilers return an Outcome and have no side effects."""
+"""The result of a reconcile. Reconcilers return an Outcome and have no side effects.
+
+A source returns the final version of each child. If that version would fail requests now, it also
+gives an `interim` one, which the controller writes instead. Offline commands ignore it, so they
+predict the state in which the change ends. Code that must wait calls `core.waits`, which also
+schedules the next reconcile through the `Reader`.
+"""
 
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass

@@ -5,6 +5,18 @@ atomic list, and KServe replaces those of an InferenceGraph on every reconcile.
 
 Reconcilers work on an ordinary status. `decode` overlays the annotations on KServe's status, and
 `encode` turns a desired status back into annotations.
+
+A graph gets the route's keys only if ingressctl routes it or reports an error. These further keys
+under `ingressctl.dev/` are records of the controller:
+
+- `router-update`, on a graph, changes to make KServe update the router.
+- `sole-version` has the tags that pass any caller, and `tagged-steps` the steps to which a graph's
+  routers forward the tag header, or `none`.
+- `alias-returned-at` is the time at which the alias last returned from its fallback.
+- `private-steps`, on every graph, is JSON with the steps that reach private models, and those that
+  its host may still reach after an upgrade.
+- `unpublished` marks a graph from KServe that has no route yet. Once KServe is removed, the
+  router's Service has a copy, which survives a restore.
 """
 
 from collections.abc import Mapping

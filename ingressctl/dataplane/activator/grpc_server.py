@@ -1,6 +1,9 @@
 """A minimal server for one bidirectional gRPC method, on a Unix socket that only Envoy uses.
 
-See "Dependencies" in docs/development/architecture.md for why it reads HTTP/2 frames itself.
+Every held request is an open `ext_proc` call, and grpcio needs about 20 KB more for each than a
+plain asyncio task: 100 MB at 5,000 requests. So this module serves that one method itself. It also
+parses the HTTP/2 frames, because `h2` took almost half of the process's CPU time per request, and
+leaves only header compression to `hpack`. It supports neither TLS nor message compression.
 """
 
 import asyncio

@@ -1,4 +1,10 @@
-"""Split a route into the part for the outer gateway and the part for the second hop."""
+"""Split a route into the part for the outer gateway and the part for the second hop.
+
+The outer route matches the service's hosts and paths, keeps the Host header, and has no timeout and
+no retries. It still does the redirect to HTTPS. The inner route applies CORS, timeouts, tags and
+weights, so the default timeout limits only the wait for a response to start, and not the length of
+a stream. It is an ordinary xDS route, so it is recorded, retained and restricted like any other.
+"""
 
 from collections.abc import Iterator
 from typing import Literal

@@ -2,6 +2,8 @@
 
 An unsupported feature is replaced with an equivalent where one exists. Otherwise it is left out
 and reported, because some implementations stop updating the whole Gateway for one invalid route.
+
+Routes for a mesh keep all features, because the Gateway's implementation does not serve them.
 """
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence

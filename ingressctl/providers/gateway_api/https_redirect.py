@@ -2,6 +2,11 @@
 
 An HTTPRoute cannot match on the scheme. Each public group is therefore bound to the Gateway's HTTPS
 ports, and a second HTTPRoute on its HTTP ports returns the redirect.
+
+The route is bound to the listeners by name if there are several HTTPS ports. The redirect's route
+is named `NAME-https-redirect`, and leaves ACME challenges alone. The controller never reads
+GatewayClasses, and reads Gateways only for some features. Otherwise it assumes the ports 80 and 443
+(IC4603). `render` leaves the setting out if the Gateway has no HTTPS listener.
 """
 
 from collections.abc import Iterable, Iterator

@@ -1,4 +1,23 @@
-"""Read the failures that gateways report in a route's status. They beat any model of a gateway."""
+"""Read the failures that gateways report in a route's status. They beat any model of a gateway.
+
+A failure counts for every implementation, and has this effect on `explain` and `preview`:
+
+- `Accepted` or `Programmed` is False: the route serves no request at that parent.
+- `ResolvedRefs` is False: a route's only backend responds with 500. Among several, `explain` says
+  if it cannot tell which.
+- `PartiallyInvalid` is True: the gateway has dropped some rules, so `explain` calls its result
+  unknown.
+- Any other condition is False, such as `kgateway.dev/Programmed` or GKE's `Reconciled`: `explain`
+  calls its result unknown.
+
+A type that names a problem, such as `Conflicted` or `Degraded`, fails when it is True. One that
+only describes the route, such as `kuadrant.io/AuthPolicyAffected`, never fails. Envoy Gateway's
+`BackendsAvailable` does not affect Ready, because the controller watches the pods itself.
+
+A change to the route, its backends or a Gateway is assumed to fix the failure, with the warning
+IC4607. A route that the gateway has accepted is never reported as rejected for a feature that its
+implementation is known to lack.
+"""
 
 from collections.abc import Iterator
 from typing import NamedTuple

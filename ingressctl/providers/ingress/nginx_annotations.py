@@ -2,6 +2,11 @@
 
 Only those for canaries, regular expressions, timeouts and protocols are evaluated. The controller
 ignores a value that it cannot parse, so such a value is reported and then ignored here too.
+
+The commands assume that ingress-nginx serves an Ingress with these annotations, unless its
+IngressClass names another known controller, such as Traefik. They also assume its default settings,
+including its redirect to HTTPS and its timeout of 60 seconds. For any other controller, the meaning
+of a pattern in a path of type `ImplementationSpecific` is unknown.
 """
 
 import re

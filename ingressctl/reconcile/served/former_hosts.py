@@ -2,6 +2,9 @@
 
 A client may have read the old URL just before it changed, and Envoy drops a host within
 milliseconds. Only the route record shows which host that was, so this covers xDS routes.
+
+On other gateways, the old host's removal starts as soon as `status.url` changes. In Knative mode
+the old host is not kept, so Ready is Unknown until the gateway serves the new one.
 """
 
 from datetime import datetime

@@ -2,6 +2,11 @@
 
 Sources attach the desired routes to those gateways. This moves the retained ones too, takes the
 public hosts from Knative, which knows nothing of the choice, and enforces an invalid choice.
+
+Under a tenant's `allowedGateways`, a service without the annotation gets the default gateways that
+are allowed. If no default is allowed, it gets all the allowed ones. The limit applies to
+InferenceServices and graphs, not to Knative Services or routes that tenants write themselves.
+`Ready` does not wait for Istio to load a route at an added gateway.
 """
 
 from collections.abc import Iterator

@@ -4,6 +4,10 @@ The service keeps its Ingress and that Ingress's class until it has keys, or its
 annotations. A route that already serves it without them is closed. An annotation that is merely not
 known to be harmless holds back a move, but closes nothing. One that asks for a private address also
 withholds the first route. `privacy_signs` covers Knative mode.
+
+The Ingress follows every edit, as long as the `ingress` provider is enabled. A service without an
+Ingress is not Ready. A tenant cannot waive an annotation that its tenant policy does not allow it
+to set.
 """
 
 from collections.abc import Collection, Mapping

@@ -8,4 +8,10 @@
   predict it.
 
 Code for one kind lives in that kind's package. `admission`, `checks` and `common` serve several.
+
+Knative Serving's kinds own each other like this:
+
+    Service -> Configuration -> Revision -> Deployment
+       |                           `-> PodAutoscaler -> ServerlessService -> Endpoints
+       `-> Route -> KIngress -> provider                                     (pods or activators)
 """

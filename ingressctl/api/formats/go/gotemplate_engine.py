@@ -5,6 +5,10 @@ template. So every iteration, template call and function call is charged to a `B
 
 Importing gotpl takes about 0.1 s, so this module is only loaded for templates that need more than
 field substitution.
+
+`gotpl` has a single release, and this module relies on its internals. It may never receive fixes,
+and any new release could break that use. The version is pinned, and no other module uses the
+internals, so start here to upgrade or replace it.
 """
 
 import re

@@ -3,6 +3,11 @@
 The first runs before a request has a service, the second after its authentication, and the third
 once its backend is chosen. None is ever disabled: Envoy fixes the filter chain at the first route
 match, and the routes that need them are often found later.
+
+Envoy's `json_to_metadata` costs 12 ms per MB, and fails on some bodies that model servers accept,
+such as one with `NaN` or half a surrogate pair. So `scanner.lua` validates the JSON itself. A
+seeded test compares it with Python's `json` through a real Envoy, and another compares
+`multipart.lua` with Python's `email`.
 """
 
 from collections.abc import Iterable, Mapping

@@ -16,6 +16,9 @@ writes, each of which waits until the one before is loaded:
 An aborted canary must not wait for the second write, so the first one already takes its traffic.
 
 The current step is read from the stored HTTPRoute, so an update survives a restart.
+
+The first write turns off an aborted canary's sticky cookie, and leaves it one request in a million.
+At weight 0, Envoy Gateway would delete a cluster that is still in use.
 """
 
 import itertools

@@ -6,6 +6,9 @@ the KIngress itself. Any of them can be late or denied, so the labels are read w
 A user makes a whole service private by labeling it, and a single tag by labeling its placeholder:
 the Kubernetes Service that Knative creates for the tag's cluster-local host. A client can select a
 tag by its host or by the Knative-Serving-Tag header, so a private tag must lose both.
+
+One edit can replace a service's API keys with the cluster-local label. If the KIngress waited for
+that label, the host would be public without keys in between.
 """
 
 from collections.abc import Iterator, Sequence, Set

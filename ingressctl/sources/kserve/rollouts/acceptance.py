@@ -1,4 +1,14 @@
-"""Keep a service's record of models up to date, and report a model that serves unaccepted."""
+"""Keep a service's record of models up to date, and report a model that serves unaccepted.
+
+The record survives a restore, except with `--compat kserve` or beside KServe in Standard mode.
+Removing the plan erases it, except in an abort or after a rollback, and so does a stop beside
+KServe. Files have no record, so a preview against files assumes that only the baseline's predictor
+was accepted, apart from a revert in Git.
+
+While a model serves that the plan could not hold back, `wait --for rollout` fails until the user
+reverts, skips the plan or starts a canary. A canary at 100% keeps its traffic when the predictor's
+runtime is edited, and its stage becomes Bypassed.
+"""
 
 from collections.abc import Iterator
 

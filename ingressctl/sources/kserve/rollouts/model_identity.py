@@ -4,6 +4,11 @@ A canary and a predictor with the same model have the same identity, `PREFIX.SUF
 a hash of every field that can matter. The prefix covers fewer. Neither may change, because the
 stored verdicts name their models by them.
 In Knative mode, `@DIGEST` follows once Knative has resolved the image tags.
+
+Every field counts unless it is known not to change the answers, so another `subPath`, `workingDir`
+or `serviceAccountName` makes a new model. `runtime`, `runtimeVersion` and `protocolVersion` count
+only if they change the pod. Labels and annotations count only if the pod reads them through the
+downward API.
 """
 
 import hashlib

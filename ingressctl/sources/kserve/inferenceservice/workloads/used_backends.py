@@ -5,6 +5,12 @@ KIngresses of DomainMappings. A caller uses the Services that its stored objects
 earlier version of it is serving, it may also use any address that it was given before.
 
 The planner applies the same rule to the service's own routes, in `reconcile.writes.usage`.
+
+A caller that is being updated counts until its old pods have gone, however long that takes. There
+are two exceptions, both after `HANDOVER_SECONDS`. A removed tag or canary is deleted if a pod of
+the caller or of the service lacks room, since it may occupy that room. It is also deleted if the
+caller is a graph that no longer names the service, and whose update has passed its progress
+deadline.
 """
 
 from collections.abc import Iterable, Iterator, Mapping

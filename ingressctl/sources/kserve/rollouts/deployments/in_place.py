@@ -2,6 +2,9 @@
 
 Kubernetes never returns to the earlier pods by itself. So the Deployment keeps their template in an
 annotation until it has rolled out, and gets that back if the new model leaves it without any pod.
+
+So `skip` replaces the predictor's own pods one by one, unless it has a `deploymentStrategy`. An
+earlier model that has got its pods back keeps them until the next edit of the predictor.
 """
 
 from contextlib import suppress

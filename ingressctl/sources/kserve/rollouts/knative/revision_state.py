@@ -1,4 +1,10 @@
-"""Observe whether a Knative revision can serve, and what its rollout waits for if it cannot."""
+"""Observe whether a Knative revision can serve, and what its rollout waits for if it cannot.
+
+A canary gets no share before one of its pods has been ready. If its revision starts at zero, the
+controller sends it `GET /` to start one. A restarted pod looks ready until its readiness probe has
+failed, so the controller waits for the probe's period times its failure threshold, plus 5 s. That
+is 35 s by default.
+"""
 
 from collections.abc import Iterable
 from datetime import timedelta

@@ -9,6 +9,9 @@
   the parking ends. So a revision is first *drained*: a short window lets that decision fall to 0.
 
 Each call describes the whole desired state, so whatever it does not ask for is restored.
+
+Parking sets an autoscaler class that nothing serves, which KEDA undoes. A size also overrides
+`activation-scale`, and a revision with an initial scale of 0 keeps one pod until it has started.
 """
 
 from collections.abc import Collection, Iterable, Iterator, Mapping

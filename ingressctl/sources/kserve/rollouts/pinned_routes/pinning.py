@@ -1,4 +1,20 @@
-"""Turn a rollout's progress into the traffic of each Route, and into the patches that pin it."""
+"""Turn a rollout's progress into the traffic of each Route, and into the patches that pin it.
+
+The Route names these revisions in each state:
+
+- At rest, or after a rollback: the *stable* revision alone, which has the last accepted model.
+- A new model loads or is compared: the stable revision, and the new one at 0%.
+- A step: both, with the step's weights.
+- A rollback after the stable revision has shrunk: both, until its pods are back.
+- The canary cannot serve: the stable revision alone. Once the traffic has left, the canary returns
+  at 0%, so that it can recover.
+- Promoted: the new revision alone.
+
+An edit that keeps the model, such as `minReplicas`, gets a revision that is promoted without steps.
+During a rollout, it returns the canary to 0% until the new revision is ready, and then the step
+starts over. The Routes of a transformer and an explainer are pinned too, so that they change
+together with the model. A pinned Route ignores Knative's `rollout-duration`.
+"""
 
 from collections.abc import Collection, Iterable, Iterator
 

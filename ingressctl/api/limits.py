@@ -3,6 +3,11 @@
 The API server stores up to 1.5 MiB, which is half a million list items. Within these limits, every
 later step may take time in proportion to the object. The check itself stops at the first violation,
 so it never visits more values than the limit. docs/reference/limits.md lists the limits for users.
+
+`spec` and `metadata` are measured separately, also in generated objects. Metadata means labels,
+annotations, owner references and finalizers. A service that uses an oversized runtime reports
+`Ready=False` too. Limits that belong to one feature, such as the length of a graph's conditions,
+are defined beside its parser.
 """
 
 import json

@@ -1,4 +1,9 @@
-"""Share the controller's workers and connections fairly among namespaces."""
+"""Share the controller's workers and connections fairly among namespaces.
+
+Namespaces take turns in the reconcile queue. After a reconcile that takes more than 50 ms of CPU
+time, its namespace waits for as long again. Registry lookups and the queries of rollout gates have
+a limit for each namespace, and a total.
+"""
 
 import asyncio
 import contextlib

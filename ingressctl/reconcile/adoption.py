@@ -2,6 +2,10 @@
 
 A restore from backup creates every object with a new UID, and without its status and owner
 references. What remains are the labels that name the owner, and usually the field managers.
+
+An object is not adopted if it has an owner, or if the service is paused. A canary gets its share
+back once it has a ready pod, and a rollout's pause starts again. A Knative-mode service that was at
+zero starts one pod, as a new service does.
 """
 
 from collections.abc import Collection, Iterator, Mapping

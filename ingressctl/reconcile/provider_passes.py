@@ -3,6 +3,15 @@
 Sources build different routes for each provider, so each gets a pass of its own through the source
 and the restrictions. A pass sees only its provider's kinds of route objects, and so cannot prune or
 close another's. The primary pass alone decides the workloads, the URL and Ready.
+
+The primary provider may be listed among the additional ones, so that changing it is one edit. In
+Knative mode, an additional provider must be able to rewrite the Host, which `ingress` and
+`openshift` cannot.
+
+All providers decide when a backend is deleted, and the stable predictor keeps its replicas during a
+canary if one of them cannot split traffic. For a service with keys, Ready also waits until no
+gateway admits anonymous requests. If one provider fails, its routes and their backends stay as they
+are, and the others still follow edits. Making a service private closes it at all of them.
 """
 
 from collections.abc import Iterator, Sequence

@@ -1,4 +1,10 @@
-"""Read the claims of a JWT by the rules of the gateway's token script, for `explain`."""
+"""Read the claims of a JWT by the rules of the gateway's token script, for `explain`.
+
+In the token, a required claim may hold a single value or a list. The claims `scope` and `scp` may
+also hold values separated by spaces. A claim's name may contain dots, either to select a nested
+claim or as part of the name (`https://example.com/client`). Envoy checks `exp` and `nbf` if they
+are present, with 60 seconds of tolerance.
+"""
 
 import re
 from collections.abc import Collection, Mapping

@@ -2,6 +2,11 @@
 
 A release is a minor version, whose data is generated from the tag of its last known patch. One that
 cannot be read, or that is outside the table, is predicted as the newest or the nearest.
+
+A change that gives Knative's Deployment an unknown release, or another image under the same version
+label, is not checked. A flag in `config-features` that the running release lacks draws a warning,
+and has no effect on the prediction. A rule that later releases have added to the webhook is an
+error if the running release is known to have it, and otherwise a warning.
 """
 
 import re

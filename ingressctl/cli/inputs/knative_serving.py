@@ -1,4 +1,17 @@
-"""Decide whether a command simulates Knative Serving, and read the objects that this needs."""
+"""Decide whether a command simulates Knative Serving, and read the objects that this needs.
+
+`--knative-serving` and `--no-knative-serving` turn the simulation on and off. Without either flag,
+it is on in these cases:
+
+- For a cluster, if the installed controller runs with `--knative-serving`, and the user may list
+  Serving's resources, Endpoints, EndpointSlices, HorizontalPodAutoscalers and Pods.
+- For files, if the Service, Configuration, Route or DomainMapping was not exported from a cluster,
+  and the files include the revisions, Configurations and ClusterDomainClaim that it needs. For an
+  InferenceService or graph, the files must configure Knative for Gateway API and define a Gateway.
+
+Without the simulation, commands show no Revisions or Deployments, and assume that the revisions in
+`spec.traffic` exist.
+"""
 
 from collections.abc import Iterable, Iterator
 

@@ -1,4 +1,10 @@
-"""Send the request of `explain --send` once, and put its response beside the prediction."""
+"""Send the request of `explain --send` once, and put its response beside the prediction.
+
+A body is sent as `application/json` unless `-H` sets the type. Nothing is sent if the certificate
+fails verification. For an error, the output has the first 300 characters of the body, unless that
+is a web page. After a 404, one anonymous `GET` for an unknown host shows whether it is the
+gateway's.
+"""
 
 from collections.abc import Iterator, Sequence
 from http import HTTPStatus

@@ -4,6 +4,10 @@ A backup tool creates objects one at a time, and skips those that exist. An owne
 reconciled before its children arrived would create its own, and so lose the stable revision of a
 canary or the progress of a rollout. A restore counts as finished when no object has arrived for a
 while, which needs no access to the tool's own resources.
+
+Velero restores Knative Services last. So if a Knative-mode service still lacks its Knative Service
+although the Configuration has arrived, the wait is 15 times as long. New objects in the same
+namespace wait too.
 """
 
 import time

@@ -1,6 +1,9 @@
 """Suspend Serving's reconcilers while Knative's own controller or autoscaler runs.
 
 Two controllers would undo each other's writes and scale the same Deployments.
+
+The reconcilers resume within a second of Knative's clean shutdown. After a crash, they wait until
+its Leases expire, by default for 60 seconds.
 """
 
 import asyncio

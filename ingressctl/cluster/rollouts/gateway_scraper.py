@@ -1,4 +1,10 @@
-"""Read the counters of a rollout's two versions from the gateway's pods."""
+"""Read the counters of a rollout's two versions from the gateway's pods.
+
+At each check, the leader asks every gateway pod for the two versions' series. The check is
+inconclusive if a whole gateway is unreachable, but the requests that could be read can still fail a
+gate. A restarted pod loses one `interval` of requests, and a new leader starts the `window` again.
+The stable version's last hour reaches back only to the first step, or to that change of leader.
+"""
 
 import asyncio
 from collections.abc import Sequence

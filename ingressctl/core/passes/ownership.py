@@ -2,6 +2,17 @@
 
 The current holder keeps a host. Otherwise the older object wins, with ties broken by namespace and
 name. The loser's route drops only that host, and a finding names the holder.
+
+The holder is the object whose existing routes serve the host, even if its latest spec is rejected
+or no longer has the host, or else the one whose status reports it. These further rules apply:
+
+- An InferenceService or graph that loses a host to a KIngress in another namespace keeps its other
+  hosts (IC2101).
+- If a KIngress lists another object's host in `spec.tls`, that entry is ignored (IC2503).
+- All services share the hosts of `pathTemplate`. A KIngress may use such a host only with the path
+  `/`.
+- In-cluster names belong to the namespace that they contain. These are `NAME.NAMESPACE.svc`, its
+  full form and, in a `ClusterLocal` rule, `NAME.NAMESPACE`.
 """
 
 from collections.abc import Iterator

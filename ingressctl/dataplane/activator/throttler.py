@@ -1,4 +1,9 @@
-"""Assign requests to endpoints in arrival order, within each endpoint's concurrency limit."""
+"""Assign requests to endpoints in arrival order, within each endpoint's concurrency limit.
+
+In a mesh with sidecars, each connection costs a TLS handshake. After a start from zero, a *ramp*
+therefore lets `RAMP_START` held requests run at a time, and raises that limit until it no longer
+holds any back.
+"""
 
 import asyncio
 import math

@@ -1,6 +1,10 @@
 """Decide whether the component behind a backend is unready, rejected or deleted.
 
 `describe`, `canary status`, `get routes` and `explain` all ask here, so that they agree.
+
+A backend fails if its Revision has failed or was deleted, if Knative rejects its component, or if
+its Deployment has no ready pod. A deleted Revision is recognized only if the input has a later one
+of the same Service.
 """
 
 from ingressctl.api.formats.mappings import get_mapping, list_items

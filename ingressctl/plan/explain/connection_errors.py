@@ -1,4 +1,8 @@
-"""Decide whether a request fails before HTTP, because its gateway has no listener for it."""
+"""Decide whether a request fails before HTTP, because its gateway has no listener for it.
+
+The listeners of other Gateways that share its pods count too. Contour is assumed to listen on ports
+80 and 443. The ports of an Ingress controller and of the built-in gateway are not checked.
+"""
 
 from collections.abc import Iterable, Iterator
 from typing import NamedTuple

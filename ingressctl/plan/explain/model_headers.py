@@ -2,6 +2,10 @@
 
 No route can match on the body. Clients either send the header, or an extension of the gateway
 copies the body's `model` into it before the route is chosen.
+
+The known extensions are Envoy AI Gateway, and a body-based router in an EnvoyFilter,
+EnvoyExtensionPolicy, GCPRoutingExtension or AgentgatewayPolicy. An AIGatewayRoute in files is not
+evaluated.
 """
 
 import json

@@ -1,6 +1,8 @@
 """Compare the port of an in-cluster URL with the Service that its host leads to.
 
 The route tables ignore that port, because a gateway's Service maps it to the one of a listener.
+
+If the input lacks the Service, any port other than 80 makes the result unknown.
 """
 
 from ingressctl.api.formats.mappings import get_mapping, get_text, list_items

@@ -1,4 +1,13 @@
-"""Detect when a gateway's answer depends on something that is not modelled."""
+"""Detect when a gateway's answer depends on something that is not modelled.
+
+That is the case for:
+
+- a delegate that is not in the input;
+- JWT claims, or labels or a namespace of the proxy that the input does not show;
+- an EnvoyFilter that patches routes, an AIGatewayRoute, an LLMInferenceService without its configs,
+  or a standalone Knative Route that the `envoy` provider serves, unless Serving is simulated;
+- a ServiceEntry, or a TCP or TLS port without a matching VirtualService.
+"""
 
 from collections.abc import Iterator
 from contextlib import suppress

@@ -1,4 +1,22 @@
-"""Find out which release of KServe a cluster runs, from its Deployment or its writes."""
+"""Find out which release of KServe a cluster runs, from its Deployment or its writes.
+
+This is one source among several, which `cli.inputs.platforms` combines. The release comes from the
+first of these that shows one:
+
+1. The flag `--kserve-release`. `0.15` means its last patch, and `master` the newest known release.
+2. The project file. The command warns if the cluster's Deployment contradicts it.
+3. The same flag of an installed ingressctl, or else the image tag of the container `manager` in
+   KServe's Deployment.
+4. The files: KServe's chart in a HelmRelease, a HelmChart, an Application or a kustomization,
+   KServe's Deployment, or a remote base such as `.../releases/download/v0.16.0/kserve.yaml`. A
+   range counts if it allows one minor version, as `~0.16.0` does.
+5. The stored services. ingressctl assumes the newest release that could have written them. Signs of
+   a newer release outweigh those of an older one, since an object can predate an upgrade.
+6. Otherwise, ingressctl assumes the newest stable release.
+
+If nothing else says who runs the cluster, a stated release selects KServe alone, or ingressctl
+beside KServe if a flag such as `--provider` is passed too. So do files that install KServe.
+"""
 
 from collections.abc import Iterator
 from itertools import islice

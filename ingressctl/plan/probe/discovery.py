@@ -1,4 +1,12 @@
-"""Find the addresses at which clients reach the gateways, and the Services for a port-forward."""
+"""Find the addresses at which clients reach the gateways, and the Services for a port-forward.
+
+- Gateway API: `status.addresses` of the Gateway.
+- Ingress class, Contour: `status.loadBalancer` of the routes. If each Ingress has its own load
+  balancer, a service is probed only there.
+- Istio, Kourier, the built-in gateway: the load balancer or `externalIPs` of the gateway's Service.
+
+The port is that of the URL. Node ports, cluster IPs and addresses in files are not used.
+"""
 
 from collections.abc import Iterable, Iterator
 

@@ -1,7 +1,28 @@
 """Name what a response means. No gateway marks its own responses, so this goes by their form.
 
 Each address is also asked for a host that has no route. Its *control* responses show what the
-gateway's own 404 page, or its default backend, looks like.
+gateway's own 404 page, or its default backend, looks like. The responses and their meanings are:
+
+- 401, 403, 407; a 302, 303 or 307 to another host or path; a demand for a client certificate: a
+  refusal.
+- Any other redirect, except one that only adds a slash: a redirect.
+- The same success as for the unknown host: a default backend.
+- The same error as for the unknown host; 421; a 404 that is empty or has the text `404 page not
+  found`: the gateway has no route.
+- 429: not checked.
+- 5xx, except 501: a server error. It is not checked for a gRPC server, which may fail any `GET`.
+- Anything else, including a model's own 404: an answer.
+
+A runtime is recognized by its image, or by its name if the input has no image. Each kind of server
+must give this answer:
+
+- KServe's Python servers, MLServer, TensorFlow Serving, vLLM: 200, confirming that the model is
+  ready under its name. The row says `from the model`.
+- Triton, TorchServe, and the servers above if the spec does not determine the name: anything but a
+  web page.
+- A custom container, image or command, a pod with sidecars, a transformer, an explainer: any one.
+
+Two models with the same name cannot be told apart.
 """
 
 import json

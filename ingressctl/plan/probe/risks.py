@@ -1,4 +1,15 @@
-"""Decide whether a probe could wake a model or run a graph."""
+"""Decide whether a probe could wake a model or run a graph.
+
+Except in Standard mode, the headers `K-Network-Probe` and `K-Network-Hash` make Knative's activator
+or queue-proxy answer in place of the model. The request takes the ordinary route, with its
+authentication, but neither wakes the model nor keeps it awake. A proxy that removes these headers
+would let it wake the model.
+
+A Standard-mode service with a Deployment at zero replicas is skipped, because its autoscaler may
+count requests. So is a Standard-mode graph whose router has no `/readyz`. Files show neither, so
+without the cluster's Deployments a Standard-mode service is skipped if it has `minReplicas: 0` or
+an external autoscaler, and so is a Standard-mode graph that KServe runs.
+"""
 
 from ingressctl.api.admission import modes
 from ingressctl.api.admission.scaling import CLASS_ANNOTATION

@@ -1,4 +1,28 @@
-"""Decide how many requests a URL gets, and sum up their observations."""
+"""Decide how many requests a URL gets, and sum up their observations.
+
+A URL gets one request. If that is answered and the URL needs more, they are sent in parallel, until
+one fails. A URL gets this many if:
+
+- It has a traffic split: enough to meet the smallest backend with a probability of 99%, or 7 for a
+  share of 50%, 44 for 10% and 90 for 5%. The limit is 100, which meets a share of 1% in 63% of
+  runs; the summary then says so.
+- The service has canaries, and the responses name their variant: at least 33, and 100 if the counts
+  look doubtful.
+- It selects a tag, and the responses name their variant: 7.
+- It must answer, and a request failed: after two seconds, a second sample of twice the size, with
+  at least 10 requests and at most 100.
+- It need not answer, and the connection was dropped: up to 3, because one reset does not show that
+  a host is closed.
+
+A failure in both samples is an error, and a failure in only the first is the warning IC9014. A 404
+or 503 for a URL's first request draws no warning, because a gateway gives those while it loads a
+new route.
+
+Each variant's count must fit its weight. A right split is reported in about one run of 10,000, so a
+small error passes: at a weight of 10%, anything from 1 to 23 of 100 responses. Splits and tag
+headers are not checked for a protected URL, or for a rollout plan unless the cluster shows its
+step.
+"""
 
 from collections import Counter
 from collections.abc import Sequence

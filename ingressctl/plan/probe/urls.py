@@ -1,4 +1,28 @@
-"""List the URLs to probe: those that services publish, and those that must stay closed."""
+"""List the URLs to probe: those that services publish, and those that must stay closed.
+
+These URLs are listed, each with what is expected of it:
+
+- The public URLs in the status, and the other hosts of the service's routes, such as those of tags:
+  an answer, or the refusal or redirect that the routes and policies ask for.
+- The same, at a gateway that does not serve them: closed.
+- In-cluster URLs; for a private service or one with API keys or JWTs, also their short names:
+  closed.
+- Every URL that a cluster-local service or component would have without its label, including paths,
+  tags and additional domains: closed.
+
+The scheme that a URL does not publish need not answer or have a valid certificate, but it must not
+open a private or protected host, and two addresses must agree on it. The path of the `GET` depends
+on the protocol:
+
+- V1 protocol, which is also the default for a custom container: `/v1/models/NAME`.
+- V2 protocol: `/v2/models/NAME/ready`.
+- OpenAI API: `/v1/models`, below the runtime's prefix.
+- InferenceGraph: `/readyz`.
+- Any other, such as a Knative Service: `/`, or the URL's own path.
+
+A server that confirms its model also gets a `GET` for its inference path, `:predict` or `/infer`,
+which it rejects without predicting. A protected URL gets both.
+"""
 
 import re
 from collections.abc import Iterable, Iterator

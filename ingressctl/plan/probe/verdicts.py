@@ -1,4 +1,11 @@
-"""Compare what the probes observed with what was expected, and with each other."""
+"""Compare what the probes observed with what was expected, and with each other.
+
+A private host is closed if the gateway has no route for it, answers 403, refuses it like any
+unknown host, or does not accept the connection. A default backend counts as closed if it returns a
+web page, has another application's route, or does not answer as the service's known server would.
+Otherwise it may be the model itself, and fails. Closed counts only if a public host is served at
+the same address. If the command names one service, up to three others are asked to show that.
+"""
 
 from collections.abc import Container, Iterable, Iterator, Mapping, Sequence
 from http import HTTPStatus

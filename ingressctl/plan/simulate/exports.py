@@ -2,6 +2,9 @@
 
 The prediction for such an object rests on assumptions, such as the default domain. Its status is
 what the cluster really reported, so the status wins where the two disagree.
+
+A runtime or a graph's service that the status shows as found is assumed to exist. If the assumed
+domain gives other URLs than the status has, the routes are reported as not checked.
 """
 
 from collections.abc import Sequence

@@ -4,6 +4,9 @@ Each match becomes a separate rule. Rules are ordered by path (exact, then longe
 header count, query parameter count, route age, route name and rule position. Regex precedence is
 implementation-specific: Envoy Gateway tries regexes before prefixes, and Istio after all prefixes,
 including the catch-all /. Envoy Gateway also prefers exact header and query matches to regexes.
+
+Any other implementation is assumed to rank regexes first. Where that decides between a user's rule
+and another, the trace says `unknown`, and `check` reports IC2205.
 """
 
 from collections.abc import Iterable, Iterator, Mapping

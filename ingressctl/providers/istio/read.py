@@ -7,6 +7,9 @@ only the oldest.
 Only the most specific host applies: once example.com is declared, routes for ``*`` no longer
 receive its requests. That also holds across Gateways with the same pods and port, which share a
 route table. A VirtualService's hosts are first narrowed to those of each server.
+
+Without the gateway's Deployment or Service, the namespace of its pods is unknown. They are then
+assumed to see the routes that are exported to `istio-system` or to the Gateway's namespace.
 """
 
 from collections.abc import Iterable, Iterator, Mapping

@@ -1,4 +1,23 @@
-"""The backends of ``up --run``: commands that start on demand, behind the activator."""
+"""The backends of ``up --run``: commands that start on demand, behind the activator.
+
+- A replica gets requests once it accepts connections and passes the container's `startupProbe` and
+  `readinessProbe`. HTTP and gRPC probes run against `$PORT` every 50 ms, and stop once they pass.
+  `exec` probes, and probes of other ports, are skipped. In Standard mode, a runtime's probes apply
+  only if `model.runtime` names it.
+- A replica that exits or is not ready within 10 minutes is restarted after 0.5 to 10 seconds, and
+  its last output is printed. With no other replica, requests get 503. The request log also shows a
+  command's recent output after each 5xx.
+- On scale-down, a replica first finishes its requests. It then gets SIGTERM, and SIGKILL 5 seconds
+  later.
+
+Autoscaling settings apply in both modes, and edits restart nothing. Unlike in a cluster:
+
+- `max-scale` defaults to 4 and `initial-scale` to 0. `NaN` and `Inf` select the default.
+- Concurrency replaces CPU, memory and HPA targets.
+- The activator stays in the path, so `target-burst-capacity`, `activator-capacity` and
+  `scale-to-zero-grace-period` have no effect.
+- `timeout` covers the whole response, and resets longer streams, unless the service lists models.
+"""
 
 import asyncio
 import difflib

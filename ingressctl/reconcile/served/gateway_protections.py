@@ -3,6 +3,9 @@
 This is the counterpart of `ingress_protections` for a move away from Envoy Gateway. The service
 keeps its HTTPRoutes until it has keys or a protective Ingress annotation, or its owner waives the
 policy. A route that already exists stays.
+
+A tenant can waive a policy in another namespace only if its tenant policy allows that annotation. A
+controller that is limited to some namespaces sees only the policies in those.
 """
 
 from ingressctl.api.annotations import keys

@@ -6,6 +6,10 @@ filters but get the new routes, and so would reach the backend without the polic
 
 The route is therefore written with rules that match no request, which is enough for the policy to
 attach. The rules become active after the drain time. A route that is active stays so.
+
+The route's condition is Unknown meanwhile, with the reason `PolicyPending`, and the routes of a
+previous provider stay. A route does not wait if the same policies already apply to an older route
+in its namespace. A policy on the whole Gateway causes a wait only in a move.
 """
 
 from datetime import datetime

@@ -1,4 +1,9 @@
-"""Divide the memory of the activator's Envoy among the revisions that have requests."""
+"""Divide the memory of the activator's Envoy among the revisions that have requests.
+
+With the default budget, 1,024 revisions can be warm at a time, or 409 with a
+`containerConcurrency`. Each can have 6,826 open requests, or 1,137 whose body is over 16 KiB or of
+unknown size. A revision stops being warm while it uses half its share.
+"""
 
 from collections import Counter
 from collections.abc import Mapping

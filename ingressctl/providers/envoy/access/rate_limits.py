@@ -6,6 +6,11 @@ same size, and a route's metadata sets the price of a request: the size divided 
 
 Shared limits have filters of their own, which multiply the price by the number of pods in Envoy's
 local cluster.
+
+If a shared limit is lower than the number of pods that the chart may run during a rolling update,
+each pod admits one request per period instead. `Retry-After` assumes that number of pods, so it is
+longer than necessary while fewer are running. The first shared limit on a gateway changes its
+listeners, as does the removal of the last.
 """
 
 import math

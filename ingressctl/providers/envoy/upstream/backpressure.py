@@ -4,6 +4,11 @@ Small buffers make Envoy stop reading a body soon after the backend does, and ci
 the number of requests per backend. An upload costs up to ten times as much as another request,
 because its body is kept for a retry, so uploads have a lower limit. Envoy keeps one circuit breaker
 per routing priority: each route has a copy that matches uploads and uses the second priority.
+
+Envoy also protects its heap as a whole, if the container has a memory limit or the chart sets
+`limits.maxHeapMiB`. At 95% of the heap budget, new requests get 503. At 99%, Envoy also rejects
+connections, and resets unfinished HTTP/1.1 requests and large HTTP/2 streams. Probes and metrics
+keep working.
 """
 
 import sys

@@ -2,6 +2,9 @@
 
 The three depend on each other. An endpoint that fails immediately has no active requests, so
 least-request prefers it. Retries must avoid it until outlier detection ejects it.
+
+Envoy stops using a pod for 5 to 30 seconds after three consecutive connection failures, resets or
+timeouts, or after five consecutive 502, 503 or 504 responses.
 """
 
 from functools import cache

@@ -1,6 +1,13 @@
 """Predict the verdict of Knative's webhook on manifests. See `webhook` for clusters.
 
 A ConfigMap that is not in the snapshot may have any content, so it imposes no restrictions.
+
+These objects are never validated:
+
+- An unchanged object that has a UID or a status, because it comes from a cluster.
+- Objects that a controller owns.
+- A Service without `spec.template`, which is taken to describe only its routing.
+- Updates to Configurations, Revisions and Routes in a cluster, without `--knative-serving`.
 """
 
 from collections.abc import Iterator

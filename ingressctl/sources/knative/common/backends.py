@@ -3,6 +3,11 @@
 A backend can be an ExternalName Service, a gateway that routes by Host, or the activator, which
 routes by header. The search follows all three, in any namespace, until it arrives at pods. It
 cannot see through hand-written Endpoints, IP addresses or names outside the cluster's DNS.
+
+A route gets no public host if it ends at a cluster-local service of another namespace, or at
+whichever service the client asks for, as when a wildcard host is forwarded to a gateway. Both rules
+depend on the switch `kingress-hide-local-hosts`. A cluster-local service of the route's own
+namespace is served, because that is how Knative publishes a private service under a custom domain.
 """
 
 from collections.abc import Iterable, Iterator

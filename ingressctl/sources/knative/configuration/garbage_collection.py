@@ -1,4 +1,10 @@
-"""Delete a Configuration's unrouted Revisions according to config-gc."""
+"""Delete a Configuration's unrouted Revisions according to config-gc.
+
+A revision becomes `reserve` once the gateways no longer route to it, and is then scaled to zero
+whatever its minimum. Those are deleted, starting with the one that has been unused the longest. The
+counts of `config-gc` apply to each Service separately. While that ConfigMap is invalid, nothing is
+deleted and Configurations get a Warning Event.
+"""
 
 import math
 from collections.abc import Sequence

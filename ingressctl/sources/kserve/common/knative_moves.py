@@ -2,6 +2,9 @@
 
 A KIngress has one class, and so one public and one local gateway. While two providers serve, the
 other gateway gets routes of the Service's owner, which forward to that local gateway.
+
+After a change of class, each route moves to the new local gateway once that serves the component. A
+controller that serves no ingress class does not watch KIngresses, and so cannot wait for that.
 """
 
 from ingressctl.api.refs import Raw, Ref, kind_of, owner_of, ref_of

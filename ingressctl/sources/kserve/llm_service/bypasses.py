@@ -1,6 +1,17 @@
 """Find the paths by which a request would reach a protected service without its keys.
 
 Only the model host checks credentials. KServe's Gateway forwards whatever it receives.
+
+A service with keys or a JWT is published only if all of this is true (IC8221):
+
+- Every route in the namespace that leads to the service's pods has only private Gateways.
+- No public HTTPRoute in the namespace of such a Gateway's Service forwards to that Service.
+- A published service that leads to the same pods, as in a traffic group, has the same keys and JWT
+  settings.
+
+`check` also reports an Ingress, a VirtualService, an HTTPProxy, an OpenShift Route or an HTTPRoute
+of another namespace that leads to the Gateway's Service or to the model's pods, even if that route
+has authentication of its own.
 """
 
 from collections import deque

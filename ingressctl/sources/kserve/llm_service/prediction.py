@@ -1,4 +1,9 @@
-"""Predict the objects and the status that KServe's controller writes for a service."""
+"""Predict the objects and the status that KServe's controller writes for a service.
+
+On a cluster, a stored route is replaced by the prediction only if the change affects it. The routes
+are unknown (IC8202) if the files lack a config in `baseRefs`, or if a template uses more than the
+object's metadata, the model's name, `.GlobalConfig` and `ChildName`.
+"""
 
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field

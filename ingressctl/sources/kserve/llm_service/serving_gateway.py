@@ -2,6 +2,14 @@
 
 Many services share a Gateway, and the path selects one. Only paths that KServe derives from the
 service's namespace are used, so that no annotation can send requests to another tenant's service.
+
+The route must have KServe's rules for `/NAMESPACE/NAME`. For a traffic group, requests are
+forwarded to the model's path instead, so that the group's weights apply.
+
+Files rarely contain a Gateway's Service, so it is predicted for two implementations. On Istio, the
+Gateway is private if it has the annotation `networking.istio.io/service-type: ClusterIP`. On Envoy
+Gateway, it is if its EnvoyProxy, or that of its GatewayClass, sets `envoyService.type: ClusterIP`.
+That Service is assumed to be in `envoy-gateway-system`.
 """
 
 from collections.abc import Iterator, Sequence

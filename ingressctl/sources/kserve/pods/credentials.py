@@ -2,6 +2,20 @@
 
 A Secret's keys tell which storage it is for. Credentials are passed by reference, so they never
 appear in the pod.
+
+The Secret is listed in the `secrets` of the pod's ServiceAccount, or named in the service's
+annotation `serving.kserve.io/storageSecretName`. Each storage has these keys:
+
+- S3: `AWS_ACCESS_KEY_ID`, `AWS_SECRET_ACCESS_KEY`.
+- Google Cloud Storage: `gcloud-application-credentials.json`.
+- Azure: `AZURE_STORAGE_ACCESS_KEY`, or `AZURE_CLIENT_ID` with `AZURE_TENANT_ID`,
+  `AZURE_SUBSCRIPTION_ID` and `AZURE_CLIENT_SECRET`.
+- HTTP: `https-host`, and `headers` as a JSON object.
+- HDFS: `HDFS_NAMENODE` and related keys.
+- Hugging Face: `HF_TOKEN`.
+
+S3 settings are annotations on the Secret, or on a ServiceAccount that has
+`eks.amazonaws.com/role-arn`.
 """
 
 from collections.abc import Iterator, Mapping

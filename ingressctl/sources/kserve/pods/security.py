@@ -1,4 +1,14 @@
-"""Give injected containers the model server's restrictions, so that Pod Security admits the pod."""
+"""Give injected containers the model server's restrictions, so that Pod Security admits the pod.
+
+The containers that the webhook adds inherit four settings from the model's container:
+`runAsNonRoot`, `allowPrivilegeEscalation: false`, the dropped capabilities and the `RuntimeDefault`
+seccomp profile. Two of those containers might need to run as root, so they inherit the settings
+only under a condition:
+
+- Storage initializer: its image is named `storage-initializer`, or it or the pod sets `runAsUser`
+  or `runAsNonRoot`.
+- Modelcar: `uidModelcar` or the pod's `runAsUser` is set.
+"""
 
 import copy
 import re

@@ -2,6 +2,13 @@
 
 Users set a Hugging Face token on the model, and AWS's identity webhooks may run before the
 initializer exists. Either way only the server would have the credentials.
+
+The init container also gets two kinds of credentials from the model's container, unless it has its
+own:
+
+- For an `hf://` model, the variable `HF_TOKEN` or `HUGGING_FACE_HUB_TOKEN`.
+- The variables and the token mount of AWS's IRSA or EKS Pod Identity, unless the annotation
+  `eks.amazonaws.com/skip-containers` lists `storage-initializer`.
 """
 
 import copy

@@ -2,6 +2,24 @@
 
 A single `storageUri` is added to each pod at admission. `storageUris` are added to the pod template
 by the reconciler, and admission adds only their credentials.
+
+The model appears at `/mnt/models` in `kserve-container` and `transformer-container`. A custom
+container names its model in the variable `STORAGE_URI`, which is replaced with the local path.
+
+- `s3://`, `gs://`, `hf://`, `https://`, `http://`, `hdfs://`, `webhdfs://`, `file://`, a path: the
+  `storage-initializer` init container downloads it. Azure Blob Storage uses `https://`.
+- `pvc://CLAIM/PATH`: the claim is mounted.
+- `oci+native://IMAGE`: the image is mounted as a volume. The cluster must support image volumes.
+- `oci+fetch://IMAGE`: the init container downloads the image, using the pod's first
+  `imagePullSecrets` entry.
+- `oci://IMAGE`: as set by `ociModelMode`. With `enableModelcar`, the image runs as a `modelcar`
+  sidecar.
+- Another scheme: a ClusterStorageContainer downloads it.
+
+An image must have its model under `/models`. Mounts are read-only unless the service has the
+annotation `storage.kserve.io/readonly: "false"`. The models in `storageUris` that are downloaded
+share one volume, which is mounted at the common parent of their paths. That parent cannot be `/`. A
+model that runs as a `modelcar` sidecar needs a parent directory of its own.
 """
 
 import posixpath

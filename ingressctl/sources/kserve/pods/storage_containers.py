@@ -1,4 +1,10 @@
-"""Select the ClusterStorageContainer that downloads a URI."""
+"""Select the ClusterStorageContainer that downloads a URI.
+
+A ClusterStorageContainer customizes the download for certain URIs: its container is merged over the
+default init container. The predictor can name one in `storageContainerName`. Otherwise ingressctl
+uses the first one, in alphabetical order, that supports the URI. For a service with `storageUris`,
+it must have `supportsMultiModelDownload: true`.
+"""
 
 from ingressctl.api.formats.messages import masking
 from ingressctl.api.formats.regexes import re2

@@ -1,4 +1,9 @@
-"""Resolve `storage.key`, `storage.path` and `storage.parameters` from the storage Secret."""
+"""Resolve `storage.key`, `storage.path` and `storage.parameters` from the storage Secret.
+
+Instead of `storageUri`, a model can set `storage: {key: KEY, path: PATH}`. The key names a JSON
+object in the Secret `storage-config`, with `type` (`s3`, `hdfs` or `webhdfs`), `bucket` and the
+credentials. `storage.parameters` overrides its fields.
+"""
 
 from collections.abc import Mapping
 

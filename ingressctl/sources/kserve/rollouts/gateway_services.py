@@ -2,6 +2,11 @@
 
 Only the installation's settings, its ConfigMaps and the network layer's status name them. No
 namespace is guessed, because its owner would supply the counters of every tenant.
+
+- For Istio in Knative mode, those are the Services that `config-istio` or `config-gateway` names
+  for the service. In Standard mode, they are those of the service's public Gateways, and
+  `localGatewayService`.
+- For Kourier, it is `kourier-internal`, in the namespace that Kourier reports in the KIngress.
 """
 
 from collections.abc import Iterator, Sequence

@@ -4,6 +4,12 @@ An entry has the hash of a spec, and the identity of each model to which that sp
 spec alone does not identify those models, because its runtime can change, or read its annotations.
 
 The history is in `status.annotations`, which KServe keeps. It ends with the most recent entry.
+
+A spec is hashed by its models, names, ports and shares, and by whether it had a plan. It counts
+once each component, and each canary to which it gives a share, has a ready pod. If the runtime has
+changed since, the names, ports and shares may still return, but a plan treats the model as a new
+one. A spec that release 0.14 recorded may return as it was, but its models are not accepted in any
+other spec.
 """
 
 from collections.abc import Mapping

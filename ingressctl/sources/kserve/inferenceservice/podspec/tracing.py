@@ -1,4 +1,10 @@
-"""Apply `spec.tracing`: OpenTelemetry's variables, and the settings of some model servers."""
+"""Apply `spec.tracing`: OpenTelemetry's variables, and the settings of some model servers.
+
+`spec.tracing`, even as `{}`, gives the predictor, its canaries, the transformer and the explainer
+OpenTelemetry's `OTEL_*` variables. vLLM, Triton and MLServer also get their own settings. A
+container's own variable or flag wins. In Knative mode, the node and the pod are left out of a
+trace's attributes, because Knative rejects the downward API by default.
+"""
 
 from ingressctl.api.containers import has_argument
 from ingressctl.api.formats.mappings import get_list, get_mapping, list_items

@@ -10,6 +10,9 @@ the user has turned tracing on. Therefore formats are tried only in a service's 
 which then writes `ANNOTATION` to the status, even if it is empty. For each kept template, that has
 the format and a hash of the template that ingressctl would have written. Any edit that changes the
 hash ends the exception.
+
+A template is not kept if its pods failed to become ready and ingressctl would probe another port. A
+switch that changes what a pod loads, such as `mount-claim-subpath`, also applies at once.
 """
 
 import hashlib

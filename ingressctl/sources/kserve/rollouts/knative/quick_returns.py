@@ -2,6 +2,8 @@
 
 A revert gets a new revision, whose model must load first. Knative keeps the pods of the revision
 that had the same model for a minute or two, so that one serves in the meantime.
+
+It has enough with three quarters of the pods.
 """
 
 from collections.abc import Sequence

@@ -33,10 +33,12 @@ nav:
       - getting-started/rollout-plans.md
       - getting-started/local.md
       - getting-started/cluster.md
+      - getting-started/examples.md
   - concepts.md
   - guarantees.md
   - Install:
       - install/helm.md
+      - install/production.md
       - install/istio-mesh.md
       - install/upgrade.md
       - install/from-kserve.md

@@ -2,6 +2,11 @@
 
 A provider declares a `Meter` in its optional `meter` attribute. Where a gateway names its series
 after the position of a rule, the meter reads the stored routes, so the series follow any layout.
+
+Gateways that are built on Envoy have `envoy_cluster_upstream_rq_` with the suffixes `xx`, `time`,
+`timeout`, `per_try_timeout`, `total`, `retry` and `active`. Contour names the clusters
+`NAMESPACE_SERVICE_PORT`, and Kourier `NAMESPACE/REVISION`. Istio has `istio_requests_total` and
+`istio_request_duration_milliseconds`, as reported by the client.
 """
 
 from collections.abc import Callable, Iterator, Sequence

@@ -13,7 +13,7 @@ from e2e.bed import poll
 from e2e.node import workloads
 from e2e.terminal import Terminal
 
-PAGE = terminal.ROOT / "docs" / "install" / "helm.md"
+PAGE = terminal.ROOT / "docs" / "install" / "production.md"
 TEAM = "team-a"
 HOST = "iris-team-a.models.example.org"
 PROMETHEUS = "127.0.0.1:9099"

@@ -1,4 +1,11 @@
-"""Validation of service, predictor and canary names."""
+"""Validation of service, predictor and canary names.
+
+An InferenceService's name can have 53 characters in Knative mode. In Standard mode it can have 48,
+or 44 with KEDA, and 41 with `workerSpec`. With a transformer, the longest name is two characters
+shorter. A named predictor or a canary subtracts the length of its name, and one more for a hyphen.
+An InferenceGraph's name can have 58 characters, or 54 with KEDA. `--compat kserve` admits longer
+names.
+"""
 
 import re
 from collections.abc import Iterable, Iterator

@@ -1,4 +1,18 @@
-"""The reasons for which a rollout waits, and what each means for its clocks."""
+"""The reasons for which a rollout waits, and what each means for its clocks.
+
+Each reason names what the rollout waits for:
+
+- `Starting`, `Capacity`, `Idle`: the canary's new pods, room for them, or a first pod of a revision
+  that starts at zero.
+- `Crashed`: its recovery. `readyTimeout` applies to the sum of a step's outages.
+- `Gateway`: the routes that ingressctl writes.
+- `Pods`, `Unavailable`: more pods, or those that it lost without a crash. Gates keep checking the
+  share that it has.
+- `Draining`, `Stable`, `Component`: the deletion of an earlier canary's pods, the stable version,
+  or a new transformer or explainer.
+- `KServe`, `Knative`, `Configuration`: that controller, or the user's correction of the plan or the
+  installation.
+"""
 
 from datetime import timedelta
 from enum import Enum, StrEnum

@@ -3,6 +3,9 @@
 Responses are cached immediately, so a lagging watch does not cause a duplicate write. A rejected
 request skips the stages after it. Nothing is sent while `may_write` returns False, and a replica
 that loses the Lease aborts its in-flight requests.
+
+If the API server denies the update of a route that must close, or fails it for ten seconds, the
+controller deletes that route.
 """
 
 import asyncio

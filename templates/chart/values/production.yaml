@@ -1,5 +1,5 @@
 # Settings for production. Copy this file, edit it, and add it to the values of your installation.
-# See "Go to production" in docs/install/helm.md.
+# See docs/install/production.md.
 configuration:
   ingress:
     ingressDomain: models.example.org

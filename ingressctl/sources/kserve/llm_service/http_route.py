@@ -1,4 +1,16 @@
-"""Build the HTTPRoute that KServe manages for a service."""
+"""Build the HTTPRoute that KServe manages for a service.
+
+KServe's route has these limits:
+
+- Eight or more adapters exceed the API's limit of 64 matches in a rule (IC8201). KServe 0.22 avoids
+  this with `loraModelRoutingStrategy: regex`.
+- The model's name is part of a path. Up to 0.21, a name such as `/mnt/models` therefore makes the
+  route invalid.
+- From 0.22 on, paths below `/v1/audio` and `/v1/images` reach the pool, with a timeout of 600
+  seconds, only if `spec.runtime` is `kserve-llm-omni`.
+- KServe shares requests only among those members of a traffic group that have the same model name
+  and adapters (IC2201).
+"""
 
 import re
 from functools import partial

@@ -3,6 +3,9 @@
 Up to 0.21, KServe adds that shared host to the service's own HTTPRoute. Its catch-all rule then
 takes the requests for other services, and no prefix is removed. From 0.22 on, and in ingressctl,
 the path has a route of its own, `NAME-path`.
+
+A path is served as clients send it, so `/modèles` becomes `/mod%C3%A8les`. KServe 0.22 keeps the
+service's own host in `status.url`. `--compat kserve` keeps whichever form a service has stored.
 """
 
 from ingressctl.api.formats.mappings import get_mapping

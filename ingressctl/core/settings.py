@@ -57,6 +57,8 @@ class Settings(Record, dict=True):
     """The objects that a previewed change deletes."""
     reverted: frozenset[Ref] = frozenset()
     """The services that a change returns to a recent version of theirs in Git."""
+    withdrawn: frozenset[Ref] = frozenset()
+    """The services whose edited models return to such a version, although the rest may not."""
     completes_rollouts: bool = False
     """Whether a preview assumes that the pods which a change starts become ready."""
     has_second_hop: bool = False

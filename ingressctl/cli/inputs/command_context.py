@@ -341,8 +341,9 @@ class _Loader:
         current = overlay.default_namespaces(self.sources.documents, self.namespace)
         earlier = (overlay.default_namespaces(item.documents, self.namespace) for item in commits)
         reader = context.read(context.overlay.snapshot)
-        reverted = git_reverts.find(context.overlay, reader, current, earlier)
-        return replace(context, settings=replace(context.settings, reverted=reverted))
+        reverted, withdrawn = git_reverts.find(context.overlay, reader, current, earlier)
+        settings = replace(context.settings, reverted=reverted, withdrawn=withdrawn)
+        return replace(context, settings=settings)
 
     def split_by_release(self, *, use_all: bool) -> list[_Loader]:
         """Return a copy for each release that the command covers, or else only this loader."""

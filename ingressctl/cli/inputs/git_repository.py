@@ -2,8 +2,9 @@
 
 import io
 import os
+import re
 import subprocess
-from collections.abc import Iterator, Sequence
+from collections.abc import Collection, Iterator, Sequence
 from pathlib import Path, PurePosixPath
 from typing import NamedTuple
 
@@ -13,8 +14,9 @@ from ingressctl.cli.exit_status import CommandError
 GIT_SECONDS = 120
 _DEFAULT_BRANCHES = ("origin/HEAD", "origin/main", "origin/master", "main", "master")
 _RECENT_COMMITS = 10
-_MAX_REVERTED_FILES = 1000
+_MAX_PATHS = 1000
 """Their names must fit a command line."""
+_WORD = re.compile(rb"[\w./:@-]+")
 _SYMLINK = "120000"
 _LOCATION_VARIABLES = ("GIT_DIR", "GIT_WORK_TREE", "GIT_COMMON_DIR", "GIT_INDEX_FILE")
 
@@ -98,22 +100,37 @@ class Commit(Record):
         They had one of the lines that it adds. If it adds none, they lacked one that it removes.
         """
         listing = _run(self.root, "diff", "--name-only", "--no-renames", "-z", self.id, "--")
-        paths = [f":(literal){name}" for name in os.fsdecode(listing).split("\0")[:-1]]
-        if not 0 < len(paths) <= _MAX_REVERTED_FILES:
+        names = os.fsdecode(listing).split("\0")[:-1]
+        if not (parents := self.list_earlier(names)):
             return []
-        options = ("--first-parent", f"--max-count={_RECENT_COMMITS}", "--format=%P")
-        log = _run(self.root, "log", "--no-show-signature", *options, self.id, "--", *paths)
-        parents = [line.split()[0] for line in log.decode().splitlines() if line]
+        paths = [f":(literal){name}" for name in names]
         edits = self._list_edits((), paths)
         edits = {line for line in edits if line.startswith(b"+")} or edits
         return [name for name in parents if edits & self._list_edits((name,), paths)]
 
+    def list_earlier(self, names: Collection[str]) -> list[str]:
+        """Return the ancestors that precede the recent edits of some paths, newest first."""
+        if not 0 < len(names) <= _MAX_PATHS:
+            return []
+        paths = (f":(literal){name}" for name in names)
+        options = ("--first-parent", f"--max-count={_RECENT_COMMITS}", "--format=%P")
+        log = _run(self.root, "log", "--no-show-signature", *options, self.id, "--", *paths)
+        return [line.split()[0] for line in log.decode().splitlines() if line]
+
     def _list_edits(self, target: Sequence[str], paths: Sequence[str]) -> set[bytes]:
-        """Return the lines of the diff to another commit, or else to the work tree."""
+        """Return the lines of the diff to another commit, or else to the work tree.
+
+        New words count as added lines, because one line of JSON can hold several edits.
+        """
         options = ("--unified=0", "--no-color", "--no-ext-diff", "--no-textconv")
         lines = _run(self.root, "diff", *options, self.id, *target, "--", *paths).splitlines()
-        edits = (line for line in lines if line.startswith((b"+", b"-")))
-        return {line.rstrip() for line in edits if not line.startswith((b"+++ ", b"--- "))}
+        edits = [line.rstrip() for line in lines if not line.startswith((b"+++ ", b"--- "))]
+        added, removed = (
+            {word for line in edits if line.startswith(sign) for word in _WORD.findall(line[1:])}
+            for sign in (b"+", b"-")
+        )
+        words = (b"+" + word for word in added - removed)
+        return {*(line for line in edits if line.startswith((b"+", b"-"))), *words}
 
     def read(self, files: Sequence[Entry]) -> Iterator[tuple[PurePosixPath, bytes]]:
         """Yield the path and content of each file."""

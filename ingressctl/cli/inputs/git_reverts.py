@@ -3,7 +3,8 @@
 The webhook admits such a return from the history in the cluster, which files do not have.
 """
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Mapping
+from typing import NamedTuple
 
 from ingressctl.api.kserve import inferenceservices, rollouts
 from ingressctl.api.refs import Raw, Ref, get_manifest, kind_of, ref_of
@@ -16,38 +17,59 @@ from ingressctl.reconcile.guard import baseline
 from ingressctl.sources import registry
 
 
+class Reverts(NamedTuple):
+    """The edited objects that match an earlier version: as a whole, or in the edited models."""
+
+    reverted: frozenset[Ref]
+    withdrawn: frozenset[Ref]
+
+
+class _Version(NamedTuple):
+    spec: str
+    models: Mapping[str, str]
+
+
 def find(
     overlaid: Overlay,
     reader: Reader,
     current: Iterable[Document],
     earlier: Iterable[Iterable[Document]],
-) -> frozenset[Ref]:
+) -> Reverts:
     """Return the edited objects that match a version in `earlier`, where that changes a finding.
 
     Each earlier commit costs a build, so they are read only until every object has matched.
     """
     edited = {item.ref for item in overlaid.inputs if _does_revert_matter(item, reader)}
     edited = edited or _list_edited_settings(overlaid, reader)
-    refs = ((item, ref_of(item.obj)) for item in (current if edited else ()))
-    wanted = {_identify(item, reader): ref for item, ref in refs if ref in edited}
-    pending = set(wanted)
-    for documents in earlier if pending else ():
-        versions = (item for item in documents if ref_of(item.obj) in edited)
-        pending.difference_update(_identify(item, reader) for item in versions)
-        if not pending:
+    wanted = {_locate(item): item.obj for item in current if ref_of(item.obj) in edited}
+    reverted: set[Ref] = set()
+    withdrawn: set[Ref] = set()
+    for documents in earlier if wanted else ():
+        for item in (item for item in documents if _locate(item) in wanted):
+            ref = ref_of(item.obj)
+            versions = (item.obj, overlaid.base.get(ref) or item.obj, wanted[_locate(item)])
+            past, old, new = (_identify(obj, reader) for obj in versions)
+            if past == new:
+                reverted.add(ref)
+            changed = new.models.items() - old.models.items()
+            if changed and changed <= past.models.items():
+                withdrawn.add(ref)
+        if reverted == edited:
             break
-    return frozenset(ref for version, ref in wanted.items() if version not in pending)
+    return Reverts(frozenset(reverted), frozenset(withdrawn))
 
 
-def _identify(item: Document, reader: Reader) -> tuple[object, ...]:
-    """Identify a version of a service in its environment, since another may have had it first."""
-    if kind_of(item.obj) == CONFIG_MAP:
-        return ref_of(item.obj), item.location, item.cluster, repr(item.obj.get("data"))
-    source = registry.find_source(item.obj)
-    identify = source and source.admission.identify_spec
-    if not identify or admission_review.check_limits(item.obj):
-        return ()
-    return ref_of(item.obj), item.location, item.cluster, identify(item.obj, reader)
+def _locate(item: Document) -> tuple[object, ...]:
+    """Identify an object in its environment, since another may have had a version first."""
+    return ref_of(item.obj), item.location, item.cluster
+
+
+def _identify(obj: Raw, reader: Reader) -> _Version:
+    source = registry.find_source(obj)
+    identify = source and source.admission.identify_version
+    if kind_of(obj) == CONFIG_MAP or not identify or admission_review.check_limits(obj):
+        return _Version(repr(obj.get("data")), {})
+    return _Version(*identify(obj, reader))
 
 
 def _list_edited_settings(overlaid: Overlay, reader: Reader) -> set[Ref]:

@@ -150,8 +150,8 @@ class Admission(Record, kw_only=True):
     """Finds the harms of an edit, given the new and the stored version, and a reader for each."""
     is_return: Callable[[Raw, Raw, Reader], bool] | None = None
     """Returns whether the new version restores one that the stored object has recently served."""
-    identify_spec: Callable[[Raw, Reader], str] | None = None
-    """Returns a value that two versions share if an edit to one is also a return to the other."""
+    identify_version: Callable[[Raw, Reader], tuple[str, Mapping[str, str]]] | None = None
+    """Returns the identity of a spec, and that of each model to which it gives traffic."""
     hold_traffic: Callable[[Raw, Raw, Reader], Raw] | None = None
     """Returns the Knative Service to store, given another writer's update and the stored one."""
     hold_canaries: Callable[[Raw, Raw, Reader, datetime], Raw] | None = None

@@ -101,6 +101,7 @@ class BaseSimulation(Record):
             exported=own.exported,
             pruned=own.pruned,
             reverted=own.reverted,
+            withdrawn=own.withdrawn,
             completes_rollouts=own.completes_rollouts,
         )
 

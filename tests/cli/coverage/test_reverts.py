@@ -157,3 +157,22 @@ def test_the_revert_of_a_domain_passes_where_the_guard_would_hold_it(setup, mode
     save(build("example.com"), "config.yaml")
     done = run("check")
     assert done.code == code, done.out
+
+
+@pytest.mark.parametrize("mode", ["Knative", "Standard"])
+def test_a_withdrawal_passes_although_another_component_has_changed(mode):
+    def build(model, transformer, plan=None):
+        containers = [{"name": "kserve-container", "image": transformer}]
+        patch = {"spec": {"transformer": {"containers": containers}}}
+        return apply_merge_patch(build_service(model, plan, mode), patch)
+
+    start(SETUP)
+    merge_all(build(GOOD, "t:1"), build(BAD, "t:1", PLAN), build(BAD, "t:2", PLAN))
+    save(build(build_model("new"), "t:2"))
+    assert "[IC7215]" in run("check").out
+    save(build(GOOD, "t:2"))
+    done = run("check")
+    assert done.code == 0, done.out
+    # Only the model is vouched for, since this spec never served.
+    save(build(build_model("v1", ("http", 9000)), "t:2"))
+    assert run("check").code == 1

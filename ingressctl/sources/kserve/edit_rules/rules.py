@@ -76,13 +76,14 @@ def find_harms(obj: Raw, old: Raw, reader: Reader, old_reader: Reader) -> tuple[
     is_allowed = consent in annotations_of(obj).get(ALLOW_EDIT, "").split() or _is_restore(obj, old)
     is_revert = served_specs.is_return(before, after)
     is_restored = is_revert or served_specs.restores_spec(before, after)
+    has_served = is_revert or after.service.ref in reader.settings.withdrawn
 
     # The webhook only warns of a rising share, while the gate would hold the fix up for it.
     is_gated = after.service.ref in reader.settings.reverted
     defeating = (codes.ABANDONED_REVISION_GAINS_TRAFFIC,) if is_gated else _DEFEATS_A_RETURN
 
     def settle(harm: Harm) -> Harm:
-        is_excused = is_revert if harm.finding.code == codes.MODEL_BYPASSES_PLAN else is_restored
+        is_excused = has_served if harm.finding.code == codes.MODEL_BYPASSES_PLAN else is_restored
         if is_excused and harm.finding.code not in defeating:
             return Harm(harm.finding.lower_if(True))
         if is_allowed and harm.severity is not Severity.WARNING:
@@ -99,11 +100,11 @@ def is_return(obj: Raw, old: Raw, reader: Reader) -> bool:
     return bool(before and after and any(test(before, after) for test in tests))
 
 
-def identify_version(obj: Raw, reader: Reader) -> str:
-    """Return a value that two manifests share if they have the same spec and the same models."""
+def identify_version(obj: Raw, reader: Reader) -> tuple[str, dict[str, str]]:
+    """Return the identity of a manifest's spec, and that of each model with traffic."""
     scope = scopes.build(obj, reader)
     models = served_specs.identify_models(scope) if scope and versions.is_valid(scope) else {}
-    return " ".join((edit_identity.identify_spec(obj), *models.values()))
+    return edit_identity.identify_spec(obj), models
 
 
 def allow_promotion(obj: Raw, old: Raw, reader: Reader) -> Raw:

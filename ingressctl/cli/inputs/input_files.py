@@ -167,7 +167,7 @@ def _read_both(
     # The input may be an excerpt of the directory, without its deployers.
     units = replace(base.units, deployed=set(), is_directory=True)
     current = read_inputs(flags, need_files=need_files, as_written=as_written, baseline=units)
-    known = units.failed | current.units.broken.keys()
+    known = units.failed | current.units.digests.keys()
     excused = {item for key in known for item in units.broken.get(key, ())}
     if problems := [item for item in base.problems if item not in excused]:
         raise CommandError(dict.fromkeys(problems))

@@ -14,7 +14,7 @@ from ingressctl.finding_codes import codes
 from ingressctl.plan.manifests import folder_filter, helm_releases, kserve_chart, loader
 from ingressctl.plan.manifests.loader import Diagnostic, Document
 from ingressctl.plan.repository import relevance, unrendered
-from ingressctl.plan.repository.layout import UnitKey
+from ingressctl.plan.repository.layout import Unit, UnitKey
 from ingressctl.plan.repository.source_files import SourceFiles
 from ingressctl.plan.repository.unrendered import Part, Unrendered
 
@@ -39,6 +39,10 @@ class UnitIndex:
     broken: dict[UnitKey, list[Problem]] = field(default_factory=dict)
     failed: set[UnitKey] = field(default_factory=set)
     """The broken units whose build failed, rather than one of their objects."""
+    unsynced: dict[UnitKey, Unit] = field(default_factory=dict)
+    """The units that cannot be deployed for any reason, so that an earlier version still serves."""
+    contents: set[bytes] = field(default_factory=set)
+    """The content of every file, if there are such units."""
     with_routes: set[UnitKey] = field(default_factory=set)
     """The built units whose files may define or patch a route."""
     skipped: dict[UnitKey, Problem] = field(default_factory=dict)
@@ -65,6 +69,8 @@ class UnitIndex:
         self.unbuilt |= other.unbuilt
         self.broken |= other.broken
         self.failed |= other.failed
+        self.unsynced |= other.unsynced
+        self.contents |= other.contents
         self.with_routes |= other.with_routes
         self.skipped |= other.skipped
         self.digests |= other.digests
@@ -103,6 +109,8 @@ class LoadedManifests:
     """The origin and name of each HelmRelease whose chart is in the repository."""
     shadowed: list[Document] = field(default_factory=list)
     """The objects of an environment that were left out, because it has another version of them."""
+    repaired: list[Document] = field(default_factory=list)
+    """The objects that the baseline has too, in a build that fails there."""
     sources: list[SourceFiles] = field(default_factory=list)
     is_unaffected: bool = False
     """Whether reading ended early, because the change from the baseline cannot affect routing."""
@@ -188,6 +196,7 @@ class LoadedManifests:
         self.unrendered += other.unrendered
         self.names |= other.names
         self.local_releases |= other.local_releases
+        self.repaired += other.repaired
         self.sources += other.sources
 
     def report_skipped(self) -> Iterator[Diagnostic]:

@@ -8,6 +8,7 @@ from typing import Any, NamedTuple
 
 from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.refs import Raw, Ref, ref_of
+from ingressctl.core.kinds import CONFIG_MAP
 from ingressctl.core.results.outcome import Origin
 from ingressctl.plan.coverage import objects
 from ingressctl.plan.coverage.gaps import Cause, Gap
@@ -83,6 +84,9 @@ _DEFINES_POLICY = re.compile(r"targetRefs?[\"']? *[:=]")
 _DEFINES_GATEWAY = re.compile(r"(?m)^kind: *[\"']?Gateway(?:Class)?\b")
 _VALUE = re.compile(r"""[:=,\[] *["']?([a-z0-9][a-z0-9-]*+)(?!["']?:\s|\w)""")
 """Captures a name at the start of a value, such as ``iris`` in ``host: iris.lab``, but no key."""
+_READS_VALUES = re.compile(r"valuesFrom|substituteFrom|fromConfigMap")
+_NAME_HASH = re.compile(r"-[a-z0-9]{10}$")
+"""The suffix that kustomize gives to a generated ConfigMap."""
 _TEMPLATE_ACTION = re.compile(r"\{\{.*?\}\}")
 _MODEL_VALUE = re.compile(r"inference-?(?:service|graph|pool)|kserve|knative", re.IGNORECASE)
 _ROUTE_VALUE = re.compile(r"ingress|route|virtual-?service|extra(?:Obj|Man|Dep)", re.IGNORECASE)
@@ -153,7 +157,7 @@ def _drop_renamed(groups: Sequence[_Unmatched]) -> None:
 
 
 def _identify_content(item: Unrendered) -> tuple[object, ...]:
-    return item.form, *sorted(part.data for part in item.parts.values())
+    return item.form, *sorted((part.data, part.scope or "") for part in item.parts.values())
 
 
 def iter_gaps(changes: Sequence[tuple[Unrendered, ...]], related: RelatedObjects) -> Iterator[Gap]:
@@ -177,12 +181,27 @@ def _may_change_routes(versions: tuple[Unrendered, ...], related: RelatedObjects
     related = RelatedObjects(chain(related.objects, *old.values(), *new.values()))
     for ref, scope in old.keys() | new.keys():
         for before, after in zip_longest(old[ref, scope], new[ref, scope]):
-            if before == after or not (ref.kind in _SOURCE_KINDS or related.has(ref)):
+            if before == after or not (related.has(ref) or _is_source(ref, versions, related)):
                 continue
             is_edit = before and after and ref.kind not in _SOURCE_KINDS
             if not is_edit or objects.may_change_routes(ObjectChange(ref, before, after, None)):
                 return True
     return False
+
+
+def _is_source(ref: Ref, versions: Sequence[Unrendered], related: RelatedObjects) -> bool:
+    """Return whether an object may deploy others, supply their values, or configure a proxy."""
+    if ref.group_kind != CONFIG_MAP:
+        return ref.kind in _SOURCE_KINDS
+    texts = (
+        part.data.decode(errors="replace") for item in versions for part in item.parts.values()
+    )
+    name = _NAME_HASH.sub("", ref.name)
+    return any(
+        _READS_VALUES.search(text) or _DEFINES_MODEL.search(text) or _names_model(text, related)
+        for text in texts
+        if name in text
+    )
 
 
 def _split_parts(item: Unrendered) -> tuple[list[bytes], dict[tuple[Ref, str], list[Raw]]]:

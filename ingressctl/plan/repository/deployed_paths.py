@@ -30,10 +30,14 @@ class DeployedPath(Record):
 def locate(deployer: Deployer, tree: Tree) -> tuple[str, str] | None:
     """Return the root and the directory of a deployer's path, if the tree has files there."""
     for root in tree.list_roots():
-        directory = os.path.normpath(os.path.join(root, deployer.path.lstrip("/")))
-        if tree.list_files(directory):
+        if tree.list_files(directory := join(root, deployer)):
             return root, directory
     return None
+
+
+def join(root: str, deployer: Deployer) -> str:
+    """Return the directory that a deployer's path means below a root."""
+    return os.path.normpath(os.path.join(root, deployer.path.lstrip("/")))
 
 
 def is_misspelled(deployer: Deployer, tree: Tree) -> bool:

@@ -87,7 +87,11 @@ class Build:
     """The omitted inputs. Remote charts are included if downloads are enabled."""
     plugin_inputs: dict[str, bytes] = field(default_factory=dict)
     """The configuration of the plugins, and the files that they may read."""
+    plugin_configs: set[str] = field(default_factory=set)
+    """The paths of that configuration."""
     errors: list[str] = field(default_factory=list)
+    missing: list[str] = field(default_factory=list)
+    """The paths that its kustomizations or deployers name, and that do not exist."""
     unsafe: list[str] = field(default_factory=list)
     """The chart settings that Helm would take for options, such as --post-renderer."""
     unknown_values: list[str] = field(default_factory=list)
@@ -323,6 +327,7 @@ class _Collector:
             self.build.files[path] = encoding.to_utf8(data)
         elif not is_optional:
             where = self.tree.format_path(directory)
+            self.build.missing.append(path)
             self.build.errors.append(
                 f"{name.removeprefix('./')}, listed in {where}, is not in the repository"
             )
@@ -382,6 +387,7 @@ class _Collector:
             self.build.plugins.append("an inline plugin" if is_inline else entry)
             path = os.path.normpath(os.path.join(directory, ".inline" if is_inline else entry))
             self.build.plugin_inputs[path] = data or b""
+            self.build.plugin_configs.add(path)
             if role == "generators":
                 for name in (".", entry, *_iter_texts(configs)):
                     self._add_plugin_input(name, chain)
@@ -411,6 +417,7 @@ class _Collector:
             return
         other = _Collector(Build(directory), self.tree, enable_helm=False, visits=self.visits)
         other.build.plugin_inputs = self.build.plugin_inputs
+        other.build.plugin_configs = self.build.plugin_configs
         with suppress(yaml_parser.YamlError):
             other.visit(parse(self.build.plugin_inputs[file]) or {}, "", (*chain, directory))
         self.visits = other.visits

@@ -64,6 +64,12 @@ class Unit:
         name = self.deployer.name if self.deployer else os.path.basename(self.path)
         return (*self.location, name, self.cluster)
 
+    def list_inputs(self) -> list[str]:
+        """Return the files that the unit reads, with that of its deployer."""
+        build = self.build
+        of_charts = (path for item in build.local_charts.values() for path in item.paths.values())
+        return sorted({self.path, *build.referenced, *build.plugin_inputs, *of_charts})
+
     @property
     def digest(self) -> bytes:
         """The hash of everything that determines the unit's objects."""

@@ -30,7 +30,7 @@ class SourceFiles:
     @cached_property
     def contents(self) -> dict[str, File]:
         """The files by their names in messages."""
-        paths = {*self.paths, *(path for unit in self.units for path in _list_inputs(unit))}
+        paths = {*self.paths, *(path for unit in self.units for path in unit.list_inputs())}
         prefix = os.path.join(self.folder, "")
         files = {}
         for path in sorted(paths):
@@ -42,7 +42,7 @@ class SourceFiles:
     @cached_property
     def groups(self) -> list[list[str]]:
         """The names of each unit's files, with that of its deployer."""
-        return [list(map(self.tree.format_path, _list_inputs(unit))) for unit in self.units]
+        return [list(map(self.tree.format_path, unit.list_inputs())) for unit in self.units]
 
 
 @dataclass(frozen=True)
@@ -104,8 +104,3 @@ def _compare(
         for file, (name, data) in side.contents.items():
             paths = ((item.tree, os.path.normpath(f"{item.folder}/{name}")) for item in others)
             yield file, not any(tree.read(path) == data for tree, path in paths)
-
-
-def _list_inputs(unit: Unit) -> list[str]:
-    of_charts = (path for item in unit.build.local_charts.values() for path in item.paths.values())
-    return sorted({unit.path, *unit.build.referenced, *of_charts})

@@ -65,6 +65,10 @@ class Repositories:
             return True
         return not (self.is_other(deployer.repository) or path in self.own_paths)
 
+    def may_have(self, deployer: Deployer) -> bool:
+        """Return whether another URL may be a former one, since no own deployer has its path."""
+        return _normalize(deployer.path) not in ("", *self.own_paths)
+
 
 def is_mentioned(content: bytes) -> bool:
     """Return whether a file may name a repository, and so is worth parsing."""

@@ -41,6 +41,7 @@ _ROUTING_VALUES = re.compile(
     rb"(?m)^ *(?:domainTemplate|enableGatewayApi|ingressDomain|knativeServing|kserve|secondHop):"
 )
 """Keys that only the charts of KServe and ingressctl have."""
+_SUPPORTING_KIND = re.compile(rb"Policy|Service|Namespace|Helm|Application|Kustomization|tls")
 _CHART_FOLDERS = ("charts", "ci", "crds", "files", "templates", "tests")
 _INSTALLER_FIELDS = (
     *("commonMetadata", "destination", "kubeConfig", "postRenderers", "releaseName"),
@@ -120,10 +121,10 @@ def from_chart(chart: Chart, reason: str, locate: Locator, installer: Origin) ->
     }
     fields = [chart.manifest.get(key) for key in ("name", "appVersion", "dependencies")]
     if charts.MANIFEST in parts:
-        parts[charts.MANIFEST] = _to_part(fields, parts[charts.MANIFEST].origin)
+        parts[charts.MANIFEST] = to_part(fields, parts[charts.MANIFEST].origin)
     parts |= {f"values {index}": Part(installer, data) for index, data in enumerate(chart.values)}
     settings = [chart.release, chart.namespace, chart.options, chart.value_names]
-    parts["settings"] = _to_part(settings, installer)
+    parts["settings"] = to_part(settings, installer)
     source = " ".join(_describe_dependency(item) for _, item in chart.remote)
     return Unrendered("Chart", chart.name, parts, source, reason)
 
@@ -141,8 +142,8 @@ def from_dependencies(
         release.add(get_mapping(merged, name))
         release.add({"global": merged.get("global")})
         parts = {
-            "values": _to_part(kserve_chart.collect_unread_values(release), origin),
-            "settings": _to_part([dependency, chart.namespace, chart.options], origin),
+            "values": to_part(kserve_chart.collect_unread_values(release), origin),
+            "settings": to_part([dependency, chart.namespace, chart.options], origin),
         }
         yield Unrendered("Release", name, parts, _describe_dependency(dependency), release=release)
 
@@ -159,12 +160,7 @@ def from_unused_values(chart: Chart, files: Mapping[str, Part]) -> Iterator[Unre
 def from_unit(unit: Unit, origin: Origin) -> Unrendered:
     """Describe a unit with routing objects that could not be built."""
     build = unit.build
-    settings: list[object] = [
-        _describe_edits(build),
-        build.remote,
-        build.plugins,
-        bool(build.errors),
-    ]
+    settings: list[object] = [_describe_edits(build), build.remote, build.plugins]
     settings += (release.values for release in build.releases)
     settings += (
         unit.deployer and replace(unit.deployer, path=""),
@@ -184,27 +180,15 @@ def from_unit(unit: Unit, origin: Origin) -> Unrendered:
     }
     listed_in = {} if build.is_plain else _map_listing_directories(build)  # its patches apply
     for path, data, namespace in build.resources:
+        if values.parse_objects(data) is None and not _may_route(data):
+            continue
         name = f"{os.path.relpath(path, build.directory)} {namespace}"
         parts[name] = Part(origin, data, f"{namespace} {listed_in.get(path, '')}")
     return Unrendered("Unit", unit.key[-2], parts, has_models=relevance.has_models(build))
 
 
-def from_plugins(unit: Unit, locate: Locator) -> Iterator[Unrendered]:
-    """Describe what a build's plugins may read, if that or the build itself has routing objects."""
-    build, inputs = unit.build, unit.build.select_plugin_inputs()
-    has_models = relevance.mentions_models(inputs.values())
-    if not (has_models or any(map(folder_filter.mentions_routing, inputs.values()))):
-        return
-    parts = {}
-    for path, data in inputs.items():
-        name, part = os.path.relpath(path, build.directory), Part(locate(path), data, "")
-        if name in build.plugins or os.path.basename(path) in folder_filter.KUSTOMIZATIONS:
-            content = _replace_file_names(values.parse_documents(data), path, inputs)
-            part = _to_part(content or data, part.origin)
-        parts[name] = part
-    yield Unrendered(
-        "Plugin", ", ".join(dict.fromkeys(build.plugins)), parts, has_models=has_models
-    )
+def _may_route(data: bytes) -> bool:
+    return folder_filter.mentions_routing(data) or bool(_SUPPORTING_KIND.search(data))
 
 
 def _describe_edits(build: Build) -> list[object]:
@@ -225,18 +209,6 @@ def _map_listing_directories(build: Build) -> dict[str, str]:
         for directory, content in build.kustomizations.items()
         for name in get_list(content, "resources")
     }
-
-
-def _replace_file_names(value: Any, holder: str, files: Mapping[str, bytes]) -> Any:
-    """Replace each path to manifests, in the file `holder`, with their routing objects' names."""
-    if isinstance(value, dict):
-        return {key: _replace_file_names(item, holder, files) for key, item in value.items()}
-    if isinstance(value, list | tuple):
-        return list(filter(None, (_replace_file_names(item, holder, files) for item in value)))
-    path = os.path.normpath(f"{os.path.dirname(holder)}/{value}")
-    named = (data for name, data in files.items() if f"{name}/".startswith(f"{path}/"))
-    found = [obj for data in named for obj in values.iter_objects(data)] if value else []
-    return sorted(map(ref_of, filter(folder_filter.defines_routing, found))) if found else value
 
 
 def from_unresolved(unit: Unit, names: Sequence[str], output: bytes, origin: Origin) -> Unrendered:
@@ -262,7 +234,7 @@ def from_variant(
 
 def from_unread_settings(deployer: Deployer, origin: Origin) -> Unrendered:
     """Describe the settings of a deployer of models that its build does not read."""
-    parts = {name: _to_part(value, origin) for name, value in deployer.unread.items() if value}
+    parts = {name: to_part(value, origin) for name, value in deployer.unread.items() if value}
     return Unrendered(
         "Setting", deployer.name, parts, reason=", ".join(parts), has_models=True, is_edit_only=True
     )
@@ -271,7 +243,7 @@ def from_unread_settings(deployer: Deployer, origin: Origin) -> Unrendered:
 def from_jsonnet(deployer: Deployer, programs: Sequence[bytes], origin: Origin) -> Unrendered:
     """Describe the Jsonnet of an Application together with the arguments that it is run with."""
     settings = [get_mapping(deployer.argo_source, "directory"), deployer.default_namespace]
-    parts = {"settings": _to_part(settings, origin)}
+    parts = {"settings": to_part(settings, origin)}
     return Unrendered(
         "Template", deployer.name, parts, has_models=relevance.mentions_models(programs)
     )
@@ -280,13 +252,13 @@ def from_jsonnet(deployer: Deployer, programs: Sequence[bytes], origin: Origin) 
 def from_patches(unit: Unit, origin: Origin) -> Unrendered:
     """Describe the kustomizations and patches of a unit of which only the resources were read."""
     build = unit.build
-    parts = {"patches": _to_part(_describe_edits(build), origin)}
+    parts = {"patches": to_part(_describe_edits(build), origin)}
     return Unrendered("Unit", unit.key[-2], parts, has_models=relevance.has_models(build))
 
 
 def from_revision(deployer: Deployer, origin: Origin) -> Unrendered:
     """Describe the Git revision of a path with models, which is read as it is in the input."""
-    parts = {"revision": _to_part(get_revision(deployer.argo_source), origin)}
+    parts = {"revision": to_part(get_revision(deployer.argo_source), origin)}
     return Unrendered("Revision", deployer.name, parts, has_models=True, is_edit_only=True)
 
 
@@ -297,8 +269,8 @@ def from_release(release: helm_releases.Release, installer: Document) -> Unrende
     if installer.obj.get("kind") == "HelmRelease":
         settings |= deployer_fields.find_unknown(spec, deployer_fields.HELM_RELEASE)
     parts = {
-        "values": _to_part(kserve_chart.collect_unread_values(release), installer.origin),
-        "settings": _to_part([release.source, release.unknown, settings], installer.origin),
+        "values": to_part(kserve_chart.collect_unread_values(release), installer.origin),
+        "settings": to_part([release.source, release.unknown, settings], installer.origin),
     }
     name, location = ref_of(installer.obj).name, installer.location
     return Unrendered(
@@ -314,7 +286,7 @@ def from_release(release: helm_releases.Release, installer: Document) -> Unrende
 
 def from_unknown_values(deployer: Deployer, definitions: Raw, origin: Origin) -> Unrendered:
     """Describe the Secrets and ConfigMaps whose values a chart with models was rendered without."""
-    parts = {"settings": _to_part(definitions, origin)}
+    parts = {"settings": to_part(definitions, origin)}
     return Unrendered("Release", deployer.name, parts, has_models=True)
 
 
@@ -336,7 +308,7 @@ def from_deployer(deployer: Deployer, origin: Origin) -> Unrendered:
         deployer.unsupported,
         deployer.unread,
     ]
-    parts = {"settings": _to_part([settings, others], origin)}
+    parts = {"settings": to_part([settings, others], origin)}
     return Unrendered("Remote", deployer.name, parts, source=source)
 
 
@@ -360,7 +332,7 @@ def from_build(unit: Unit, origin: Origin) -> Iterator[Unrendered]:
         # What a base installs also shows in the names of the objects that are patched.
         targets = (get_text(target, "name") for target, _ in dropped)
         source = ", ".join(dict.fromkeys((*build.remote, *targets)))
-        parts = {"settings": _to_part([build.remote, dropped], origin)}
+        parts = {"settings": to_part([build.remote, dropped], origin)}
         yield Unrendered("Remote", name, parts, source=source)
     for release in build.releases:
         obj = {"metadata": {"name": release.chart}, "spec": {"postRenderers": dropped}}
@@ -378,7 +350,8 @@ def _is_local_patch(patch: patches.Patch, local: Collection[tuple[str, str]]) ->
     return (kind, name) in local
 
 
-def _to_part(value: Any, origin: Origin) -> Part:
+def to_part(value: Any, origin: Origin) -> Part:
+    """Return a part that has a value as JSON."""
     return Part(origin, json.dumps(value, default=str, skipkeys=True).encode())
 
 

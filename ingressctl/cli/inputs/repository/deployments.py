@@ -4,14 +4,14 @@ import os
 import re
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
-from functools import cached_property
-from itertools import chain
+from functools import cache, cached_property, partial
+from itertools import chain, islice
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from ingressctl.api.formats.mappings import get_list, get_mapping, get_text
 from ingressctl.api.records import replace
-from ingressctl.api.refs import Ref, kind_of, ref_of
+from ingressctl.api.refs import Raw, Ref, kind_of, ref_of
 from ingressctl.cli.exit_status import CommandError
 from ingressctl.cli.inputs.loaded_manifests import LoadedManifests
 from ingressctl.cli.inputs.repository import programs
@@ -206,18 +206,46 @@ class Deployments:
                 path = paths.get(document.origin.file, unit.path)
                 if self._repositories.has(deployer):
                     for item in self._expand_path(deployer, unit, document):
+                        if deployed_paths.locate(item, tree):
+                            self.paths.add(item.path)
+                        yield from self._follow(item, path, unit, document)
+                elif assumed := self._list_renamed(deployer, unit, document):
+                    for item in assumed:
                         yield from self._follow(item, path, unit, document)
                 elif deployer.helm_release is None:
                     yield from self._follow_patches(deployer, path, unit, document)
+
+    def _list_renamed(self, deployer: Deployer, unit: Unit, document: Document) -> list[Deployer]:
+        """Return a deployer of another URL for each folder with routing that it may mean here.
+
+        Git hosts redirect the URL of a renamed repository, so a URL alone rules out no folder.
+        """
+        if not self._repositories.may_have(deployer) or deployer.path in self.known_paths:
+            return []
+        candidates = (replace(deployer, path=name) for name in self._list_paths(deployer))
+        found = [item for item in candidates if self._has_routing(item)]
+        if found:
+            text = f"assuming that {deployer.repository} is another name of this repository"
+            notice = Diagnostic(text, "", document.origin, detail=deployer.path)
+            self.render(unit).notices.append(notice)
+        return found
+
+    def _has_routing(self, deployer: Deployer) -> bool:
+        tree = self.renderer.tree
+        if (located := deployed_paths.locate(deployer, tree)) is None:
+            return False
+        found = deployed_paths.follow(deployer, *located, tree, ignore="", enable_helm=False)
+        return relevance.has_routing(found.build)
 
     def _iter_deployers(self, document: Document, unit: Unit) -> Iterator[Deployer]:
         kind = kind_of(document.obj)
         applications: Iterable[application_sets.Generated] = ()
         if kind == ARGO_APPLICATION_SET:
+            matches_here = cache(partial(self._generates_routing, document.obj))
             applications = application_sets.Generator(
                 document.obj,
                 self.renderer.tree,
-                lambda url: not self._repositories.is_other(url),
+                lambda url: not self._repositories.is_other(url) or matches_here(),
                 self.excluded,
             ).generate()
         else:
@@ -230,6 +258,15 @@ class Deployments:
             self._count(document)
             self._add_releases(replace(document, obj=generated.application), unit)
             yield from generated.list_deployers()
+
+    def _generates_routing(self, application_set: Raw) -> bool:
+        """Return whether a generator of another URL would find folders with routing here."""
+        generator = application_sets.Generator(
+            application_set, self.renderer.tree, lambda _: True, []
+        )
+        applications = islice(generator.generate(), MAX_DEPLOYERS)
+        found = (deployer for item in applications for deployer in item.list_deployers())
+        return any(map(self._has_routing, filter(self._repositories.may_have, found)))
 
     def _count(self, document: Document) -> None:
         self._followed += 1
@@ -258,14 +295,19 @@ class Deployments:
         self.render(unit).notices.append(
             Diagnostic(text, "", document.origin, detail=deployer.path)
         )
+        names = self._list_paths(deployer)
+        if not names:
+            self._unfollowed.add(unit)
+        return [replace(deployer, path=name) for name in names]
+
+    def _list_paths(self, deployer: Deployer) -> list[str]:
+        if deployers.UNRESOLVED not in deployer.path:
+            return [deployer.path]
         tree = self.renderer.tree
         pattern = os.path.normpath(application_sets.replace_placeholders(deployer.path))
         roots = () if pattern.startswith("*") else tree.list_roots()
         matches = (application_sets.list_directories(tree, root, pattern) for root in roots)
-        names = next(filter(None, matches), [])
-        if not names:
-            self._unfollowed.add(unit)
-        return [replace(deployer, path=name) for name in names]
+        return next(filter(None, matches), [])
 
     def _follow(
         self, deployer: Deployer, path: str, parent: Unit, document: Document
@@ -281,10 +323,10 @@ class Deployments:
                 )
                 origin = self._find_path_origin(deployer, parent, document)
                 self.render(parent).findings.append(replace(finding, origin=origin))
+                parent.build.missing.append(deployed_paths.join(tree.list_roots()[0], deployer))
             if deployer.helm_release is None:
                 yield from self._follow_patches(deployer, path, parent, document)
             return
-        self.paths.add(deployer.path)
         root, directory = located
         here = str(Path.cwd())
         if root == directory and self.files.get(path) == here and not self._repositories.is_remote:

@@ -6,16 +6,17 @@ from functools import partial
 
 from ingressctl.api.records import replace
 from ingressctl.cli.inputs.loaded_manifests import LoadedManifests, UnitIndex, is_version
-from ingressctl.cli.inputs.repository import roots
+from ingressctl.cli.inputs.repository import repairs, roots
 from ingressctl.cli.inputs.repository.deployments import Deployments
 from ingressctl.cli.inputs.repository.rendering import Renderer
 from ingressctl.core.results.outcome import Origin
+from ingressctl.finding_codes import codes
 from ingressctl.plan.manifests import folder_filter
 from ingressctl.plan.manifests.loader import Diagnostic
 from ingressctl.plan.repository import charts, layout, relevance, unrendered
 from ingressctl.plan.repository.layout import ReadSettings, Unit
 from ingressctl.plan.repository.source_files import SourceFiles
-from ingressctl.plan.repository.tree import Tree
+from ingressctl.plan.repository.tree import MixedTree, Tree
 from ingressctl.plan.repository.unrendered import Part, Unrendered
 
 
@@ -109,6 +110,19 @@ class Repository:
             self._add_other_files(folder, loaded)
             loaded.units.update(self.index)
         return result
+
+    def restore(self, stale: Collection[Unit], earlier: Repository, current: Tree) -> Repository:
+        """Return this version with the files of some units as an earlier version has them."""
+        is_earlier = repairs.select_files(
+            stale,
+            self.units,
+            earlier.units,
+            lambda path: current.read(path) != self.tree.read(path),
+        )
+        files = {path: folder for path, folder in self.files.items() if not is_earlier(path)}
+        files |= {path: folder for path, folder in earlier.files.items() if is_earlier(path)}
+        tree = MixedTree(self.tree, earlier.tree, is_earlier)
+        return Repository(dict(sorted(files.items())), tree, self.settings, None)
 
     def list_unrendered(self) -> list[Unrendered]:
         """Return the templates and values, as `load` would, without building any unit."""
@@ -221,6 +235,8 @@ class Repository:
             loaded.documents = [replace(item, is_undeployed=True) for item in loaded.documents]
         if chart := loaded.units.charts.get(unit.key):
             chart.documents = loaded.documents
+        is_sample = unit not in deployed and not roots.SAMPLE_DIRECTORIES.isdisjoint(unit.location)
+        self._record_sync(unit, loaded, None if is_sample else baseline)
         if relevance.has_routing(unit.build):
             loaded.units.with_routes.add(unit.key)
         elif unit.key in loaded.units.skipped and baseline and unit.key in baseline.with_routes:
@@ -231,7 +247,7 @@ class Repository:
             return loaded
         # Excuse the problems of samples, of undeployed units, and of those that were broken.
         loaded.units.broken[unit.key] = loaded.problems
-        if unit not in deployed and not roots.SAMPLE_DIRECTORIES.isdisjoint(unit.location):
+        if is_sample:
             _excuse(unit, loaded, "nothing deploys it")
             return loaded
         self.deployments.renderer.mark_unknown(unit, loaded)
@@ -240,6 +256,19 @@ class Repository:
         elif baseline is not None and _was_broken(unit, loaded, baseline):
             _excuse(unit, loaded, "it was already broken")
         return loaded
+
+    def _record_sync(self, unit: Unit, loaded: LoadedManifests, baseline: UnitIndex | None) -> None:
+        """Record that a unit cannot be deployed, or else that the change repairs it."""
+        chart = loaded.units.charts.get(unit.key)
+        lacks_path = any(item.code == codes.DEPLOYED_PATH_MISSING for item in loaded.findings)
+        if loaded.problems or loaded.units.skipped or lacks_path or (chart and chart.has_failed):
+            loaded.units.unsynced[unit.key] = unit
+            loaded.units.contents = {self.tree.read(path) or b"" for path in self.files}
+        elif baseline and unit.key in baseline.broken:
+            origin = Origin(self.tree.format_path(unit.path))
+            repairs.compare_sources(unit, loaded, baseline, origin)
+        elif baseline and unit.key in baseline.skipped and repairs.edits_routing(unit, baseline):
+            self.deployments.renderer.mark_unknown(unit, loaded)
 
 
 def _get_name(path: str, folder: str) -> str:

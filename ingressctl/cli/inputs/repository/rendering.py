@@ -24,7 +24,14 @@ from ingressctl.plan.manifests import (
     yaml_size,
 )
 from ingressctl.plan.manifests.loader import Diagnostic, Document
-from ingressctl.plan.repository import capabilities, charts, deployers, relevance, unrendered
+from ingressctl.plan.repository import (
+    capabilities,
+    charts,
+    deployers,
+    plugins,
+    relevance,
+    unrendered,
+)
 from ingressctl.plan.repository.charts import Chart
 from ingressctl.plan.repository.kustomization import Build, Resource
 from ingressctl.plan.repository.layout import Unit
@@ -56,7 +63,7 @@ class Renderer:
         # Record the parts of the unit that cannot be rendered.
         loaded.notices += _report_left_out(unit.build, origin)
         loaded.unrendered += unrendered.from_build(unit, origin)
-        loaded.unrendered += unrendered.from_plugins(unit, self._to_origin)
+        loaded.unrendered += plugins.describe(unit, self.tree, self._render_parts)
         if unit.deployer and relevance.has_models(unit.build):
             loaded.unrendered.append(unrendered.from_revision(unit.deployer, origin))
             loaded.unrendered.append(unrendered.from_unread_settings(unit.deployer, origin))
@@ -111,6 +118,19 @@ class Renderer:
     def mark_unknown(self, unit: Unit, loaded: LoadedManifests) -> None:
         """Record a unit whose objects are left out, so that a change to it is not called safe."""
         loaded.unrendered.append(unrendered.from_unit(unit, self._to_origin(unit.path)))
+
+    def _render_parts(self, unit: Unit) -> dict[str, unrendered.Part]:
+        """Return the objects of a kustomization that a plugin may build, and what stays unknown."""
+        loaded = self.render(unit)
+        if loaded.problems or loaded.units.skipped:
+            self.mark_unknown(unit, loaded)
+        parts = {
+            str(ref_of(item.obj)): unrendered.to_part(item.obj, item.origin)._replace(scope="")
+            for item in loaded.documents
+        }
+        for index, item in enumerate(loaded.unrendered):
+            parts |= {f"{index} {name}": part for name, part in item.parts.items()}
+        return parts
 
     def _add_objects(self, unit: Unit, loaded: LoadedManifests) -> None:
         build = unit.build

@@ -5,6 +5,8 @@ from ingressctl.core.results.outcome import Origin
 from ingressctl.plan.manifests.loader import Diagnostic
 from ingressctl.plan.repository.layout import UnitKey
 
+_HISTORY_REMEDY = "use --against git:REF with enough history to reach a commit that builds"
+
 
 def align(base: LoadedManifests, current: LoadedManifests) -> None:
     """Build each unit that has changed or is built in the other version.
@@ -18,9 +20,10 @@ def align(base: LoadedManifests, current: LoadedManifests) -> None:
                 loaded.extend(loaded.units.unbuilt.pop(key)())
     _align_charts(base, current)
     # The baseline cannot be corrected, and the change that repairs it must be able to pass.
+    base.documents += current.repaired
     reported = {item for key in current.units.broken for item in base.units.broken.get(key, ())}
     current.notices += (
-        Diagnostic(f"{item.cause}; left out of the baseline", "", Origin(item.where))
+        Diagnostic(f"{item.cause}; left out of the baseline", _HISTORY_REMEDY, Origin(item.where))
         for item in base.problems
         if item not in reported
     )

@@ -36,7 +36,8 @@ def handle_errors(output_flags: options.OutputFlags) -> Iterator[Printer]:
 def check_inputs(context: CommandContext) -> tuple[Finding, ...]:
     """Return the findings for duplicate objects and unknown fields and kinds."""
     objects = (item.obj for item in context.overlay.inputs)
-    return (*context.findings, *context.overlay.duplicates, *inputs.check_objects(objects))
+    found = inputs.check_objects(objects, context.settings)
+    return (*context.findings, *context.overlay.duplicates, *found)
 
 
 def prepare_findings(

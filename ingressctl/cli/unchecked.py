@@ -4,7 +4,7 @@ import os.path
 from collections.abc import Iterable, Iterator, Sequence
 from functools import partial
 
-from ingressctl.api.kserve import kserve_controller
+from ingressctl.api.kserve import inferenceservices, kserve_controller
 from ingressctl.api.kserve.config import configmaps
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, controller_of, kind_of, ref_of, uid_of
@@ -14,7 +14,7 @@ from ingressctl.cli.inputs.loaded_manifests import LoadedManifests
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Snapshot
 from ingressctl.finding_codes import codes
-from ingressctl.plan.checks import finding_report
+from ingressctl.plan.checks import finding_report, installed_crds
 from ingressctl.plan.coverage import gaps, objects, unrendered
 from ingressctl.plan.coverage.gaps import Gap
 from ingressctl.plan.coverage.objects import Accounting, ObjectChange
@@ -57,6 +57,7 @@ def find(
         is_complete=_is_live(context),
         is_unknown=partial(_has_unknown_routes, after, context),
         is_picker_rule=partial(_is_picker_rule, context),
+        is_absent_field=partial(_is_absent_field, context),
         may_be_openshift_ai=not context.settings.controller.routes.has_providers,
         has_kserve=context.settings.controller.release is not None,
         failing=_list_failing(context, result, steps),
@@ -70,6 +71,7 @@ def find(
     found += _iter_unpruned(context, accounting)
     found += _iter_unrendered(context, accounting)
     found += _iter_unknown_upgrade(context)
+    found += _iter_deleted_runtimes(context, steps)
     # Report them at the files that the change touches.
     found = [_name_changed_files(gap, context) for gap in _drop_followed(found, context, result)]
     suppressions = diagnostics.parse_ignores(flags)
@@ -102,6 +104,25 @@ def _iter_unknown_upgrade(context: CommandContext) -> Iterator[Gap]:
         origin = by_name.get(kserve_controller.NAME) or by_name.get(configmaps.NAME)
         origins = (origin,) if origin else ()
         yield Gap(Ref("", "Release", "", "kserve"), objects.UNKNOWN_RELEASE, origins, (version,))
+
+
+def _iter_deleted_runtimes(
+    context: CommandContext, steps: Sequence[ReconcileResult]
+) -> Iterator[Gap]:
+    """Yield the services whose runtime is deleted, and for which another one is only assumed."""
+    overlaid, base = context.overlay, context.overlay.base_simulation
+    runtimes = [ref for ref in sorted(overlaid.deleted) if ref.kind.endswith("ServingRuntime")]
+    assumed = _list_assumed_runtimes(steps) - _list_assumed_runtimes(base.steps if base else ())
+    for ref in sorted(filter(overlaid.base.get, assumed)):
+        visible = (runtime for runtime in runtimes if runtime.namespace in ("", ref.namespace))
+        if origins := tuple(filter(None, map(context.base_origins.get, visible))):
+            yield Gap(ref, objects.RUNTIME_DELETED, origins, (str(ref),))
+
+
+def _list_assumed_runtimes(steps: Iterable[ReconcileResult]) -> set[Ref]:
+    """Return the services whose runtime the files do not define."""
+    findings = (finding for step in steps for finding in step.outcome.findings)
+    return {item.refs[0] for item in findings if item.code == codes.DEFAULT_RUNTIME_ASSUMED}
 
 
 def _name_changed_files(gap: Gap, context: CommandContext) -> Gap:
@@ -175,6 +196,13 @@ def _is_picker_rule(context: CommandContext, rule: Raw, snapshot: Snapshot) -> b
     from ingressctl.plan.explain.checks.pools import pool_checks
 
     return pool_checks.is_picker_rule(rule, context.read(snapshot))
+
+
+def _is_absent_field(context: CommandContext, obj: Raw, path: str) -> bool:
+    """Return whether the stated release rules out an unknown field. A fork's CRD may add one."""
+    if not context.settings.has_known_kserve or ref_of(obj).group != inferenceservices.GROUP:
+        return False
+    return not installed_crds.find_schema(context.read_crd(kind_of(obj)) or {}, obj, path)
 
 
 def _is_live(context: CommandContext) -> bool:

@@ -75,6 +75,8 @@ class Settings(Record, dict=True):
     """Whether the CLI predicts KServe's controller, because the cluster runs no ingressctl."""
     kserve_release: str = ""
     """The version of KServe's controller, such as ``0.15.2``. "" means `releases.STABLE`."""
+    has_known_kserve: bool = False
+    """Whether KServe runs in a release that ingressctl knows, and does not merely assume."""
     previous_kserve_release: str | None = None
     """The version before the change that is simulated, if that change replaces it."""
     forbidden: frozenset[tuple[str, str]] = frozenset()

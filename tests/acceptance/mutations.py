@@ -13,6 +13,7 @@ import yaml
 
 from ingressctl.api.schemas import shapes
 from ingressctl.core import findings
+from ingressctl.core.settings import Settings
 from ingressctl.plan.checks import inputs
 
 NAMESPACE = "default"
@@ -51,7 +52,7 @@ def list_rejections(obj):
     error = shapes.find_type_error(obj)
     if error and "got `null`" not in str(error):
         return [str(error)]
-    return [findings.format_message(finding) for finding in inputs.check_objects([obj])]
+    return [findings.format_message(finding) for finding in inputs.check_objects([obj], Settings())]
 
 
 def list_slots(value, path):

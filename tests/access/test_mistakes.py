@@ -7,6 +7,7 @@ import pytest
 
 from ingressctl.api.access import settings
 from ingressctl.api.refs import ref_of
+from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.plan.checks import inputs
 from ingressctl.reconcile import registry
@@ -104,7 +105,7 @@ def test_the_webhook_and_check_refuse_a_mistake_that_is_not_stored_yet(name, pat
     [error] = review(obj, valid).errors
     assert (error.code, error.path.endswith(f'["{key}"]')) == ("IC8011", True)
     assert "hunter2" not in repr(error)
-    assert error in inputs.check_objects([obj])
+    assert error in inputs.check_objects([obj], Settings())
     update = review(add(obj, "metadata.labels", "team", "a"), obj)
     assert (update.errors, update.existing) == ((), (error,))
     assert [event.reason for event in annotation_checks.build_events(obj)] == ["AnnotationIgnored"]

@@ -130,5 +130,5 @@ def test_many_ignored_kinds_share_one_notice():
     names = ("Alpha", "Bravo", "Charlie", "Delta")
     objects = [{**build(kind), "apiVersion": "example.com/v1"} for kind in names]
     notices = run_on(*objects, command=("preview",)).err
-    assert notices.count("not used for routing") == 1
+    assert notices.count("not evaluated") == 1
     assert ", ".join(names) in notices

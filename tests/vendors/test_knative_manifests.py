@@ -48,10 +48,10 @@ def test_every_unknown_field_is_reported_once_and_no_known_one():
             found = admission_review.collect_findings(
                 obj, snapshot=Snapshot.of(()), settings=Settings()
             )
-            reported = [item.path for item in (*found, *inputs.check_objects([obj]))]
+            reported = [item.path for item in (*found, *inputs.check_objects([obj], Settings()))]
             assert sum("misspelled" in item for item in reported) == 1, (kind, path)
             known = (build_with_field(api_version, kind, path, name, None) for name in names)
-            assert not list(inputs.check_objects(known))
+            assert not list(inputs.check_objects(known, Settings()))
 
 
 @pytest.mark.parametrize("has_checksum", [True, False])

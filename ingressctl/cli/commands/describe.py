@@ -10,6 +10,7 @@ from ingressctl.cli.output import console, describe_format, entry_point_format
 from ingressctl.cli.output.console import Printer
 from ingressctl.core.kinds import POD
 from ingressctl.core.results.outcome import Finding
+from ingressctl.plan.coverage import unread_routes
 from ingressctl.plan.describe import probe_failures
 from ingressctl.plan.describe.inspector import Description
 from ingressctl.plan.explain.tracer import Tracer
@@ -75,9 +76,12 @@ def _find_entry_points(
     if description.ref.group_kind not in entry_points.KINDS or description.owners:
         return None
     reader = context.read(description.snapshot)
-    return entry_points.find(
+    survey = entry_points.find(
         {description.ref}, reader, state.extra_tables, forbidden=context.forbidden
     )
+    targets = (node.ref for node in description.node.walk())
+    unread = unread_routes.list_reasons(targets, description.snapshot)
+    return replace(survey, unknown=(*survey.unknown, *unread))
 
 
 def _check_exposure(

@@ -8,7 +8,7 @@ from collections.abc import Container, Iterator, Mapping
 from dataclasses import fields
 from typing import Any
 
-from ingressctl.api.kserve import releases
+from ingressctl.api.kserve import kserve_controller, releases
 from ingressctl.api.records import Record, replace
 from ingressctl.cli import options, suggestions
 from ingressctl.cli.exit_status import CommandError
@@ -173,7 +173,9 @@ def resolve(
         settings = knative_serving.enable(settings)
     if values.get("setup") == "kserve":
         settings = settings.with_setup("kserve")
-    settings = replace(settings, kserve_release=release.version)
+    is_known = not (release.is_assumed or kserve_controller.is_unknown(release.version))
+    has_known_kserve = is_known and settings.controller.release is not None
+    settings = replace(settings, kserve_release=release.version, has_known_kserve=has_known_kserve)
     ordered = dict.fromkeys((*(layer.source for layer in layers), kserve_installer))
     names = tuple(source for source in ordered if source in deciding)
     candidates = _list_candidates(values)

@@ -9,13 +9,19 @@ from ingressctl.core.results.outcome import Finding
 from ingressctl.finding_codes import codes
 
 
-def report(obj: Raw, tree: FieldTree, kind: str = "") -> Iterator[Finding]:
-    """Yield a finding for each field that `tree` lacks. `kind` replaces the object's own."""
+def report(
+    obj: Raw, tree: FieldTree, kind: str = "", *, is_complete: bool = False
+) -> Iterator[Finding]:
+    """Yield a finding for each field that `tree` lacks. `kind` replaces the object's own.
+
+    A tree `is_complete` if the cluster's release is known, so that no field can be newer.
+    """
     ref = ref_of(obj)
     kind = kind or ref.kind
     for field in unknown_fields.find(obj, tree):
         # Upstream adds fields to a spec. The top level and the metadata are Kubernetes' own.
-        if field.path.startswith("spec.") and unknown_fields.may_be_newer(field, tree):
+        may_grow = field.path.startswith("spec.") and not is_complete
+        if may_grow and unknown_fields.may_be_newer(field, tree):
             yield Finding.of(
                 codes.FIELD_MAY_BE_NEWER, ref, path=field.path, kind=kind, name=field.name
             )

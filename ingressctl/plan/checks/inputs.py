@@ -15,6 +15,7 @@ from ingressctl.api.schemas.acceptance import schema
 from ingressctl.api.schemas.acceptance.kinds import KINDS, load_schema
 from ingressctl.api.schemas.unknown_fields import FieldTree
 from ingressctl.core.results.outcome import Finding
+from ingressctl.core.settings import Settings
 from ingressctl.core.source import field_findings
 from ingressctl.core.source.checks import CheckContext, get_spec
 from ingressctl.finding_codes import codes
@@ -37,10 +38,10 @@ _ROUTING_GROUPS = frozenset(
 
 def check(context: CheckContext) -> Iterator[Finding]:
     """Report unknown fields and kinds in the base snapshot."""
-    return check_objects(context.base)
+    return check_objects(context.base, context.settings)
 
 
-def check_objects(objects: Iterable[Raw]) -> Iterator[Finding]:
+def check_objects(objects: Iterable[Raw], settings: Settings) -> Iterator[Finding]:
     """Report unknown fields and kinds in the given objects."""
     for obj in objects:
         ref = ref_of(obj)
@@ -49,8 +50,8 @@ def check_objects(objects: Iterable[Raw]) -> Iterator[Finding]:
             continue  # admission reports it
         yield from annotation_checks.find_mistakes(obj)
         source = registry.BY_KIND.get(ref.group_kind)
-        if ref.group == GROUP:
-            yield from _check_fields(obj, kserve_fields.get_tree(ref.kind))
+        if ref.group == GROUP and (tree := kserve_fields.get_tree(ref.kind)):
+            yield from field_findings.report(obj, tree, is_complete=settings.has_known_kserve)
         if source and source.checks.of_manifest:
             yield from source.checks.of_manifest(obj)
         if not obj["metadata"].get("ownerReferences"):  # or else a controller generated it

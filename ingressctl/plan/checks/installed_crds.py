@@ -24,7 +24,7 @@ def correct(
         is_about_schema = finding.code in (codes.UNKNOWN_FIELD, codes.INVALID_ROUTE)
         obj = snapshot.get(finding.refs[0]) if is_about_schema else None
         crd = read_crd(finding.refs[0].group_kind) if obj else None
-        if not (obj and crd and _find_schema(crd, obj, finding.path)):
+        if not (obj and crd and find_schema(crd, obj, finding.path)):
             yield finding
         elif finding.code == codes.UNKNOWN_FIELD:
             yield replace(finding, code=codes.FIELD_MAY_BE_NEWER)
@@ -32,7 +32,7 @@ def correct(
             yield finding
 
 
-def _find_schema(crd: Raw, obj: Raw, path: str) -> Raw:
+def find_schema(crd: Raw, obj: Raw, path: str) -> Raw:
     """Return the schema that a CRD declares for a field in the object's version, or {}."""
     name = str(obj["apiVersion"]).rpartition("/")[2]
     versions = list_items(crd.get("spec"), "versions")
@@ -46,10 +46,10 @@ def _find_schema(crd: Raw, obj: Raw, path: str) -> Raw:
 
 def _is_accepted(crd: Raw, obj: Raw, path: str) -> bool:
     """Return whether a CRD allows a value, as far as that shows without evaluating its rules."""
-    schema, value = _find_schema(crd, obj, path), field_paths.get_value(obj, path)
+    schema, value = find_schema(crd, obj, path), field_paths.get_value(obj, path)
     if "enum" in schema:
         return value in get_list(schema, "enum")
     if _RULE_NAME.fullmatch(path) and isinstance(value, str) and not dns.subdomain_fault(value):
-        rules = list_items(_find_schema(crd, obj, "spec.rules"), "x-kubernetes-validations")
+        rules = list_items(find_schema(crd, obj, "spec.rules"), "x-kubernetes-validations")
         return not any("unique" in get_text(rule, "message") for rule in rules)
     return False

@@ -85,6 +85,10 @@ MESH_MEMBERSHIP = Cause(
     "it changes how pods join the mesh, and with that whether {details} is enforced",
     "keep the sidecars, or protect the models in another way; then accept the change",
 )
+RUNTIME_DELETED = Cause(
+    "it deletes the runtime of {details}, and the files show no other",
+    "keep the runtime; if something else installs one, accept the change",
+)
 NOT_PRUNED = Cause(
     "the input lacks {details}, but --prune deletes only services from a directory",
     "compare with --against git:REF, which covers every kind",
@@ -125,6 +129,8 @@ class Accounting:
     """Returns whether the routes that another controller writes for a service are unknown."""
     is_picker_rule: Callable[[Raw, Snapshot], bool] = lambda *_: False
     """Returns whether a DestinationRule is that of an endpoint picker in a snapshot."""
+    is_absent_field: Callable[[Raw, str], bool] = lambda *_: False
+    """Returns whether the cluster's release is known to lack a field that ingressctl lacks too."""
     failing: Container[Ref] = ()
     """The objects that fail to reconcile before the change, and that it does not repair."""
     may_be_openshift_ai: bool = True
@@ -238,7 +244,7 @@ class Accounting:
         if rules is None:
             return [kind] if _is_unread_kind_changed(change) else []
         found = self._drop_harmless_fields(_list_unchecked(change, rules), change)
-        newer = newer_fields.list_changed(change.before, change.after)
+        newer = newer_fields.list_changed(change.before, change.after, self.is_absent_field)
         return [*(f"{format_field(leaf)} of {kind}" for leaf in found), *newer]
 
     def _needs_no_review(self, change: ObjectChange) -> bool:

@@ -325,12 +325,12 @@ def report_unknown_kinds(documents: Iterable[Document]) -> Iterable[Diagnostic]:
     if len(ignored) > _MAX_KIND_NOTICES:
         found = [document for group in ignored.values() for document in group]
         names = ", ".join(kind for _, kind in ignored)
-        text = f"{len(found)} objects are not used for routing and are ignored: {names}"
+        text = f"{len(found)} objects are not evaluated: {names}"
         yield Diagnostic(text, "", found[0].origin, is_routine=True, topic=_IGNORED_KINDS)
         return
     for (group, kind), found in ignored.items():
         kind_name = f"{kind} ({group})" if group else kind
-        text = f"{_summarize_names(found)}: kind {kind_name} is not used for routing and is ignored"
+        text = f"{_summarize_names(found)}: kind {kind_name} is not evaluated"
         yield Diagnostic(text, "", found[0].origin, is_routine=True, topic=_IGNORED_KINDS)
 
 

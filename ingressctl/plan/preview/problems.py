@@ -34,7 +34,7 @@ def list_findings(
         if item.refs[0].group == KSERVICE.group or item.code in _ADMISSION_ONLY_CODES
     )
     rejected = (item.obj for ref, item in change.written.items() if ref not in change.edits)
-    causes = inputs.check_objects(rejected)
+    causes = inputs.check_objects(rejected, settings)
     return tuple(dict.fromkeys((*causes, *reported, *checked, *orphaned, *mistakes)))
 
 

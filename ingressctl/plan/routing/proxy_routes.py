@@ -86,7 +86,7 @@ def compute_routes(
     modelled = dict(_emit_knative_routes(reader, providers[provider], errors))
     outputs.update(modelled)
     findings = (
-        *inputs.check_objects(unadmitted),
+        *inputs.check_objects(unadmitted, settings),
         *(finding for result in steps for finding in result.findings),
         *(finding for output in modelled.values() for finding in output.findings),
     )

@@ -274,7 +274,9 @@ def _list_defaults(reader: Reader) -> tuple[ServingRuntime, ...]:
     """Return KServe's default runtimes, unless the input shows which of them are installed."""
     names = {runtime.ref.name for runtime in _load_runtimes(CLUSTER, "", reader)}
     defaults = _load_default_runtimes(reader.settings.controller.release)
-    has_defaults = any(runtime.ref.name in names for runtime in defaults)
+    has_defaults = any(
+        runtime.ref.name in names or runtime.ref in reader.settings.pruned for runtime in defaults
+    )
     return () if has_defaults or (names and presence.is_complete(CLUSTER, "", reader)) else defaults
 
 

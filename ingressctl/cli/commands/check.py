@@ -35,7 +35,8 @@ from ingressctl.core.results.outcome import Finding
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Snapshot
 from ingressctl.core.source.installation import Installation
-from ingressctl.plan.checks import finding_report, mode_settings, runner, unreadable
+from ingressctl.finding_codes import codes
+from ingressctl.plan.checks import finding_report, inputs, mode_settings, runner, unreadable
 from ingressctl.plan.checks.finding_report import Comparison
 from ingressctl.plan.describe import cluster_state
 from ingressctl.plan.manifests import overlay
@@ -293,6 +294,7 @@ def _check(
         if only_harm and not any(map(is_harmful, after)):
             return Comparison((), (), ())
         before = _check_base(reverted, installed, old, unchanged)
+        before += _list_unbuilt_typos(context)
         comparison = finding_report.compare((*context.base_findings, *before), after)
         comparison = standing_findings.introduce_blocking(comparison, context.overlay, preview)
     else:
@@ -300,6 +302,14 @@ def _check(
         after += unchecked.find(context, context.overlay.snapshot, (), exit_flags)
         comparison = finding_report.compare(context.base_findings, after)
     return _apply_suppressions(comparison, context, exit_flags)
+
+
+def _list_unbuilt_typos(context: CommandContext) -> tuple[Finding, ...]:
+    """Return the unknown fields of the base's broken builds, which their repair did not add."""
+    documents = context.base_files.repaired if context.base_files else ()
+    objects = (item.obj for item in overlay.default_namespaces(documents, context.namespace))
+    found = inputs.check_objects(objects, context.settings)
+    return tuple(finding for finding in found if finding.code == codes.UNKNOWN_FIELD)
 
 
 def _read_installation(context: CommandContext, base: options.BaselineFlags) -> Installation | None:

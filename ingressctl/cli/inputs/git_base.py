@@ -72,6 +72,7 @@ def read(
     current = read_current(optional=optional, baseline=loaded.units, repository=new)
     if len(old) == 1 and (served := history.find_served(old[0], loaded.units, current.units)):
         served.extend(before)
+        served.repaired = current.repaired
         loaded = served
         current = read_current(optional=committed, baseline=loaded.units)
     current.notices += history.notices

@@ -95,6 +95,16 @@ def test_a_repair_deploys_the_edits_of_the_broken_commits():
     assert OPENED in check().out
 
 
+def test_a_typo_of_a_broken_commit_is_not_charged_to_the_repair():
+    model = build_model()
+    model["spec"]["predictor"]["minReplica"] = 1
+    start(MODELS | APPLICATIONS)
+    merge(BREAKS["a missing file"] | {"models/oak.yaml": model})
+    write({LISTING: MODELS[LISTING]})
+    done = check()
+    assert (done.code, "[IC1120]" in done.out) == (0, False), done.out
+
+
 def test_other_units_have_been_deployed_meanwhile():
     start(MODELS | APPLICATIONS | {"team/elm.yaml": build_model("elm")})
     merge(BREAKS["a missing file"], {"team/elm.yaml": build_model("elm", {})})

@@ -108,8 +108,8 @@ def test_a_followed_deployer_is_not_called_ignored_and_a_misspelled_path_is_repo
     done = run("check", *ALL)
     assert "cluster/typo.yaml:1) the path ./apps/oka is not in the repository" in done.out
     assert done.out.count("IC1760") == 1
-    assert "is ignored" not in done.err
-    assert "is ignored" in run("check", "-f", "cluster").err
+    assert "is not evaluated" not in done.err
+    assert "is not evaluated" in run("check", "-f", "cluster").err
 
 
 @pytest.mark.parametrize(

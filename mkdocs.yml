@@ -31,6 +31,7 @@ nav:
       - getting-started/tutorial.md
       - getting-started/controller.md
       - getting-started/rollout-plans.md
+      - getting-started/standard-mode.md
       - getting-started/local.md
       - getting-started/cluster.md
       - getting-started/examples.md

@@ -18,6 +18,7 @@ class Reader:
     """Types one command at a time, and keeps the variables and the folder that the pages set."""
 
     def __init__(self, shell: Terminal) -> None:
+        self.outputs: list[str] = []
         self._shell = shell
         self._state: list[str] = []
         checkout = shell.folder / "src" / "ingressctl"
@@ -42,9 +43,10 @@ class Reader:
         text = re.sub(r"(?s)<!-- generated: file .*?<!-- end -->", "", text)  # only shown
         for language, block in re.findall(r"(?ms)^```(\w+)\n(.*?)^```", text):
             if not any(f"$ {command}" in block for command in skipped):
-                {"console": self._type_block, "yaml": self._add_to_metadata}[language](block)
+                {"console": self.type_block, "yaml": self._add_to_metadata}[language](block)
 
-    def _type_block(self, block: str) -> None:
+    def type_block(self, block: str) -> None:
+        """Run the commands of a console block, and compare their output and exit codes."""
         for entry in re.split(r"(?m)^\$ (?!echo \$\?)", block.replace("\\\n", ""))[1:]:
             typed, _, exit_code = entry.partition("$ echo $?\n")
             command, *shown = typed.splitlines()
@@ -65,6 +67,7 @@ class Reader:
         lines = [*self._state, "set +e", f"{command} 2>&1", "printf '\\n%s' $?"]
         output = self._shell.run("\n".join(lines))
         print("$", command, output, sep="\n")
+        self.outputs.append(output)
         assert int(output.split()[-1]) == exit_code, command
         for line in shown:
             assert " ".join(line.removesuffix("...").split()) in " ".join(output.split()), command

@@ -13,6 +13,8 @@ import threading
 import time
 from pathlib import Path
 
+import yaml
+
 from e2e.addons import manifests
 from e2e.bed import go_build, go_modules, poll, programs
 from e2e.bed.bed import Bed
@@ -92,9 +94,18 @@ def install(bed: Bed) -> None:
     values.write_text(json.dumps(_VALUES))
     # The cluster runs no Jobs, so the work of the chart's hook is done here.
     flags = ("-n", NAMESPACE, "--create-namespace", "--no-hooks", f"--values={values}")
-    _run(bed, programs.HELM, "install", CLASS, str(_copy_chart(bed.folder)), *flags)
+    chart = _copy_chart(bed.folder)
+    _create_crds(bed, chart)
+    _run(bed, programs.HELM, "install", CLASS, str(chart), "--skip-crds", *flags)
     _run(bed, programs.ENVOY_GATEWAY, "certgen", "--disable-topology-injector")
     bed.apply(_CLASS)
+
+
+def _create_crds(bed: Bed, chart: Path) -> None:
+    """Create them in turn. Helm sends all at once, and on a busy machine the largest times out."""
+    for path in sorted((chart / "charts" / "crds" / "crds").rglob("*.yaml")):
+        for definition in filter(None, yaml.load_all(path.read_text("utf-8"), yaml.CSafeLoader)):
+            bed.add_crds([definition])
 
 
 def add_gateway(bed: Bed, name: str, service_type: str) -> None:

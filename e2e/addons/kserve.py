@@ -93,6 +93,11 @@ def configure(bed: Bed, **ingress: Any) -> None:
     _update_key(bed, "ingress", ingress)
 
 
+def set_default_mode(bed: Bed, mode: str) -> None:
+    """Set the deployment mode of the services that name none."""
+    _update_key(bed, "deploy", {"defaultDeploymentMode": mode})
+
+
 def forward_headers(bed: Bed, *names: str) -> None:
     """Have the routers of graphs copy these headers into their calls."""
     _update_key(bed, "router", {"headers": {"propagate": names}})

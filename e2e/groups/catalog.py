@@ -55,6 +55,7 @@ GROUPS = (
     Group("e2e-kserve-rollouts", ("history/test_history_kserve_*",), needs.prepare_kserve),
     Group("e2e-kserve-upgrade", ("history/test_upgrade_kserve*",), needs.prepare_kserve),
     Group("e2e-callers", ("callers/*_alone.py",)),
+    Group("e2e-kserve-standard", ("callers/test_standard_*",), needs.prepare_kserve_standard),
     Group("e2e-kserve-callers", ("callers/*",), needs.prepare_kserve_sdk),
     Group("e2e-chart", ("chart/*", "validation/*")),
     Group("e2e-cases", ("controller/test_replay.py",)),

@@ -33,6 +33,12 @@ def prepare_kserve_sdk() -> None:
     kserve_home.ensure_python()
 
 
+def prepare_kserve_standard() -> None:
+    """Check for the real KServe and Flux, and prepare Envoy Gateway and KServe's Python SDK."""
+    kserve.find_folder(*flux.FILES)
+    prepare_gateways()
+
+
 def prepare_kourier() -> None:
     """Check for the real Kourier and Flux too."""
     kserve.find_folder(*kourier.FILES, *flux.FILES)

@@ -7,7 +7,7 @@ import json
 import sys
 
 from e2e import gateway_config, terminal
-from e2e.addons import chart, istio, knative, kourier, kserve, manifests
+from e2e.addons import chart, envoy_gateway, istio, knative, kourier, kserve, manifests
 from e2e.bed import gateways, go_modules, helm, prerequisites, versions
 from e2e.bed.bed import Bed
 from e2e.history.installations import Installation
@@ -27,6 +27,14 @@ helm upgrade --install ingressctl templates/chart -n rollouts --create-namespace
 """
 """Installs the rollouts-only chart, apart from any release that stands in for net-istio."""
 
+_STANDARD_GATEWAY = """
+apiVersion: gateway.networking.k8s.io/v1
+kind: Gateway
+metadata: {name: kserve-ingress-gateway, namespace: kserve}
+spec:
+  gatewayClassName: eg
+  listeners: [{name: http, port: 80, protocol: HTTP, allowedRoutes: {namespaces: {from: All}}}]
+"""
 _KNATIVE_CONFIG = {
     "config-features": {"kubernetes.podspec-fieldref": "enabled"},
     "config-network": {"domain-template": "{{.Name}}-{{.Namespace}}.{{.Domain}}"},
@@ -55,6 +63,16 @@ def install_on_kourier(bed: Bed) -> None:
     bed.kubectl("create", "namespace", kserve.NAMESPACE)
     kserve.install(bed, disableIstioVirtualHost=True)
     _finish(bed)
+
+
+def install_standard(bed: Bed) -> None:
+    """Install KServe in Standard mode on Envoy Gateway, with neither Knative nor Istio."""
+    envoy_gateway.install(bed)
+    bed.kubectl("create", "namespace", kserve.NAMESPACE)
+    bed.apply(_STANDARD_GATEWAY)
+    kserve.install(bed, enableGatewayApi=True, kserveIngressGateway="kserve/kserve-ingress-gateway")
+    kserve.set_default_mode(bed, "Standard")
+    envoy_gateway.expose(bed, "kserve-ingress-gateway")
 
 
 def _finish(bed: Bed) -> None:
@@ -101,12 +119,13 @@ def _install_beside(bed: Bed) -> None:
 
 
 def main() -> int:
-    """Open a shell with KServe `alone` or on `kourier`, ingressctl `beside` it, or `rollouts`."""
+    """Open a shell with KServe alone, or with a release of ingressctl beside it."""
     variants = {
         "alone": install,
         "beside": _install_beside,
         "rollouts": install,
         "kourier": install_on_kourier,
+        "standard": install_standard,
     }
     name = " ".join(sys.argv[1:])
     selected = variants.get(name)

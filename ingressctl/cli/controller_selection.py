@@ -35,6 +35,16 @@ def select_providers(
     return {name: installed[name] for name in sorted(names)}
 
 
+def select_alias_providers(selected: Mapping[str, Provider], text: str) -> Mapping[str, Provider]:
+    """Return the providers of a controller that writes only aliases. It has none by default."""
+    if text and set(selected) not in ({"gateway_api"}, {"gateway_api", "istio"}):
+        raise CommandError.of(
+            f"--write rollouts cannot write aliases with --providers {text}",
+            "use --providers gateway_api,istio, or add routes to --write",
+        )
+    return selected if text else {}
+
+
 def _check_watchable(provider: Provider) -> None:
     try:
         rbac.build_provider_role(provider)

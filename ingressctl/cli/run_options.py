@@ -30,7 +30,8 @@ class ScopeFlags:
             "--providers",
             metavar="NAME,...",
             help="Providers whose objects are watched; --provider selects the one that writes "
-            "[default: istio, ingress and gateway_api, plus the value of --provider].",
+            "[default: istio, ingress and gateway_api, plus the value of --provider; "
+            "with --write rollouts, none].",
         ),
     ] = ""
     knative: Annotated[

@@ -85,6 +85,8 @@ class Settings(Record, dict=True):
     """Whether this process is a controller that has no server to query for rollout gates."""
     has_released_plans: bool = False
     """Whether `release-rollouts` has left the revisions to KServe, and no replica has run since."""
+    lacks_aliases: bool = False
+    """Whether the CLI has found a release that leaves the routes to KServe and adds no aliases."""
     kept_private: frozenset[Ref] = frozenset()
     """The services and graphs that the mass-change guard keeps closed after an upgrade."""
     rollout_gateways: tuple[str, ...] = ()
@@ -112,8 +114,20 @@ class Settings(Record, dict=True):
 
     @property
     def has_only_rollouts(self) -> bool:
-        """Whether the reconcilers run rollout plans, and build neither routes nor workloads."""
+        """Whether the reconcilers run rollout plans, and build no workloads and only aliases."""
         return self.write == {"rollouts"}
+
+    @property
+    def written_parts(self) -> frozenset[Part]:
+        """The parts whose objects are written. With only rollouts, the routes are the aliases."""
+        return self.write | {"routes"} if self.has_only_rollouts else self.write
+
+    @cached_property
+    def of_alias_writer(self) -> Settings | None:
+        """In a prediction of KServe's routes, the settings of the release that adds aliases."""
+        if not (self.kserve_alone and "rollouts" in self.write) or self.lacks_aliases:
+            return None
+        return replace(self.with_setup("beside"), write=frozenset({"rollouts"}), compat=BETTER)
 
     @property
     def manages_workloads(self) -> bool:

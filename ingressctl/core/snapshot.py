@@ -15,9 +15,19 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 from ingressctl.api.calls import DECLARING_KINDS, Call, CallIndex
 from ingressctl.api.formats.go.budget import Budget
 from ingressctl.api.kinds import INFERENCE_SERVICE
+from ingressctl.api.kserve.derived_names import ALIAS_SUFFIX
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Kind as Kind  # noqa: PLC0414 - re-exported for users of Snapshot
-from ingressctl.api.refs import Owner, Raw, Ref, controller_of, labels_of, ref_of, without_status
+from ingressctl.api.refs import (
+    Owner,
+    Raw,
+    Ref,
+    controller_of,
+    is_alias,
+    labels_of,
+    ref_of,
+    without_status,
+)
 from ingressctl.core.projections import Projection
 from ingressctl.core.provider import Provider
 from ingressctl.core.results.alias_probes import AliasProbeLog
@@ -388,10 +398,22 @@ class Reader:
         return found
 
     def owned(self, owner: Owner, *, but: Container[Ref] = ()) -> tuple[Raw, ...]:
-        """Call `Snapshot.owned` and record the lookup."""
+        """Call `Snapshot.owned` and record the lookup.
+
+        A controller that leaves the routes to KServe gets only those of the owner's alias, so that
+        it neither prunes, edits nor waits for the others.
+        """
         found = self.snapshot.owned(owner, but=but)
+        if self.settings.has_only_rollouts:
+            found = tuple(obj for obj in found if not self._is_left_to_kserve(obj, owner))
         self.lookups[Lookup("owned", owner.ref, bool(found))] = None
         return found
+
+    def _is_left_to_kserve(self, obj: Raw, owner: Owner) -> bool:
+        ref = ref_of(obj)
+        is_written = any(ref.group_kind in provider.kinds for provider in self.providers.values())
+        is_route = is_alias(obj) if ref.kind == "Service" else is_written
+        return is_route and ref.name != f"{owner.ref.name}{ALIAS_SUFFIX}"
 
     def list_calls_to(self, target: Ref) -> tuple[Call, ...]:
         """Call `Snapshot.list_calls_to`, and depend only on edits that change those calls."""
@@ -485,6 +507,15 @@ class Reader:
         reader = self._fork()
         reader.lookups, reader._memo, reader.budget = self.lookups, self._memo, Budget()
         reader.additional_provider = name
+        return reader
+
+    def for_aliases(self) -> Reader:
+        """Return a reader with the settings of the controller that writes aliases, if any does."""
+        if (settings := self.settings.of_alias_writer) is None:
+            return self
+        reader = self._fork()
+        reader.lookups = self.lookups
+        reader.settings, reader.is_enabled = settings, settings.is_enabled
         return reader
 
     def over(self, objects: Iterable[Raw]) -> Reader:

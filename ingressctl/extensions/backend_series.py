@@ -42,7 +42,7 @@ def locate_revision(owner: Raw, service: Raw, name: str, reader: Reader) -> Meas
         provider = reader.settings.provider or provider
     controller = reader.settings.controller
     lacks_providers = controller.drives_revisions and not controller.routes.has_providers
-    if provider not in reader.providers or lacks_providers:
+    if provider not in reader.providers or lacks_providers or reader.settings.has_only_rollouts:
         if select := _SERIES_BY_CLASS.get(ingress_class):
             return Measurement((select(ref.namespace, name),))
         problem = f"the controller does not know the metrics of the ingress class {ingress_class}"

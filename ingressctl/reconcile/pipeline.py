@@ -259,7 +259,7 @@ def sync_managed_parts(
     routes can be traced to them. Existing ones are left alone unless they are assumed to become
     ready (`Child.assumed`).
     """
-    parts = reader.settings.write
+    parts = reader.settings.written_parts
     routes = "routes" in parts
     deletes_children = "workloads" in parts or policy.translator is Translator.SOURCE
     is_exact = policy.child_updates == "merge-patch"

@@ -432,7 +432,7 @@ roles:
       verbs: [get, list, watch]
 - name: rollouts
   place: everywhere
-  when: [rollouts]
+  when: [rollouts, knative]
   blocks:
   - when: [writes]
     namespaced: true
@@ -476,6 +476,58 @@ roles:
     - apiGroups: ['']
       resources: [resourcequotas]
       verbs: [get, list, watch]
+- name: aliases
+  place: everywhere
+  when: [aliases]
+  blocks:
+  - when: []
+    namespaced: true
+    rules:
+    - apiGroups: [apps]
+      resources: [deployments]
+      verbs: [get, list, watch]
+    - apiGroups: [serving.kserve.io]
+      resources: [inferencegraphs]
+      verbs: [get, list, watch]
+    - apiGroups: [networking.k8s.io]
+      resources: [networkpolicies]
+      verbs: [get, list, watch]
+    - apiGroups: [security.istio.io]
+      resources: [authorizationpolicies]
+      verbs: [get, list, watch]
+    - apiGroups: [security.istio.io]
+      resources: [peerauthentications]
+      verbs: [get, list, watch]
+  - when: []
+    namespaced: false
+    rules:
+    - apiGroups: ['']
+      resources: [namespaces]
+      verbs: [get, list, watch]
+  - when: [writes]
+    namespaced: true
+    rules:
+    - apiGroups: [serving.kserve.io]
+      resources: [inferenceservices]
+      verbs: [patch]
+    - apiGroups: [serving.kserve.io]
+      resources: [inferencegraphs]
+      verbs: [patch]
+    - apiGroups: [serving.kserve.io]
+      resources: [inferenceservices/finalizers]
+      verbs: [update]
+    - apiGroups: ['']
+      resources: [services]
+      verbs: [create, patch, delete]
+    - apiGroups: [gateway.networking.k8s.io]
+      resources: [httproutes]
+      verbs: [create, patch, delete]
+  - when: [writes, 'provider:istio']
+    namespaced: true
+    rules:
+    - apiGroups: [networking.istio.io]
+      resources: [virtualservices]
+      verbs: [create, patch, delete]
 - name: provider-contour
   place: everywhere
   when: ['provider:contour']

@@ -20,6 +20,7 @@ pluginProviders: {}
 
 # -- What the controller manages: routes, workloads and rollouts. Include workloads only if KServe
 # does not manage them, and rollouts to run plans on the revisions of a KServe in Knative mode.
+# With only rollouts, the providers write the aliases of Standard mode and no other routes.
 write: [routes]
 
 # -- Set to "kserve" if KServe manages the workloads; ingressctl then ignores the settings that
@@ -168,7 +169,7 @@ mesh:
 
 knative:
   # -- Watch Knative Services and the ConfigMaps in the knative-serving namespace, which must exist.
-  # Disable if Knative is not installed.
+  # Disable if Knative is not installed. Beside KServe, the chart detects that.
   enabled: true
   # -- Be Knative's network layer for these ingress classes: istio, gateway-api, contour or kourier
   # (the built-in gateway). Uninstall Knative's own adapter for each of them.

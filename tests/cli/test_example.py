@@ -15,7 +15,7 @@ MISTAKES = {"wrong-label.yaml": "IC1111"}
 MANIFESTS = sorted(
     str(path.relative_to(EXAMPLES))
     for path in EXAMPLES.rglob("[!.]*.yaml")
-    if "my-gateway" not in path.parts
+    if path.parent.name != "standard" and "my-gateway" not in path.parts
 )
 STANDALONE = [name for name in MANIFESTS if Path(name).parent.name not in ("demo", "deployed")]
 NEED_A_GATEWAY = (
@@ -145,6 +145,15 @@ def test_only_the_examples_that_need_a_gateway_fail_on_the_default_ingress(tmp_p
     flags = ("--against", "none", "--fail-on", "warning", "--setup", "routes")
     done = run("check", "-f", path, *flags)
     assert done.code == int(Path(name).stem in NEED_A_GATEWAY), done.out
+
+
+@pytest.mark.parametrize("name", ["iris.yaml", "iris-canary.yaml"])
+def test_the_tutorial_for_standard_mode_passes_check_with_its_runtime(tmp_path, name):
+    assert run("example", tmp_path, "--tutorial", "--standard").code == 0
+    files = ("-f", tmp_path / "setup.yaml", "-f", tmp_path / name, "--against", "none")
+    setting = "inferenceservice-config.ingress.enableGatewayApi=true"
+    done = run("check", *files, "--setup", "kserve", "--set", setting, "--fail-on", "warning")
+    assert done.code == 0, done.out
 
 
 def test_no_two_examples_share_a_name():

@@ -306,6 +306,7 @@ INTERNAL_KEYS = frozenset(
         "moved-at",
         "pins-routes",
         "pod-inputs",
+        "released",
         "released-canaries",
         "port-name",
         "private-steps",

@@ -34,6 +34,10 @@ def command(
         bool,
         typer.Option("--tutorial", help="Write the tutorial's files, for a cluster with KServe."),
     ] = False,
+    standard: Annotated[
+        bool,
+        typer.Option("--standard", help="Write the tutorial's files for Standard mode."),
+    ] = False,
     output_flags: options.OutputFlags,
 ) -> None:
     """Write an example with a canary into an empty folder.
@@ -44,9 +48,16 @@ def command(
     Examples:
       ingressctl example iris
       ingressctl example tutorial --tutorial
+      ingressctl example tutorial --tutorial --standard
     """
     with diagnostics.handle_errors(output_flags) as printer:
-        files = _read_tutorial() if tutorial else {name: _read(name) for name in _LOCAL_FILES}
+        if standard and not tutorial:
+            raise CommandError.of("--standard selects the tutorial's mode", "add --tutorial")
+        files = (
+            _read_tutorial(is_standard=standard)
+            if tutorial
+            else {name: _read(name) for name in _LOCAL_FILES}
+        )
         target = Path(folder)
         _write(files, target)
         printer.print_lines(f"wrote {target / name}" for name in files)
@@ -60,7 +71,7 @@ def _read(name: str, example: str = "iris") -> str:
     return (bundled_files.find_root() / "examples" / example / name).read_text("utf-8")
 
 
-def _read_tutorial() -> dict[str, str]:
+def _read_tutorial(*, is_standard: bool) -> dict[str, str]:
     """Return the tutorial's files. Its pods read the server from a ConfigMap, not an image."""
     namespace = {"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": _TUTORIAL_NAMESPACE}}
     code = {
@@ -69,10 +80,12 @@ def _read_tutorial() -> dict[str, str]:
         "metadata": {"name": "iris-code", "namespace": _TUTORIAL_NAMESPACE},
         "data": {_SERVER: _read(_SERVER)},
     }
+    example = "tutorial/standard" if is_standard else "tutorial"
+    runtime = [_read("runtime.yaml", example)] if is_standard else []
     return {
-        "iris.yaml": _read("iris.yaml", "tutorial"),
-        "iris-canary.yaml": _read("iris-canary.yaml", "tutorial"),
-        "setup.yaml": "---\n".join(map(yaml_writer.dump, (namespace, code))),
+        "iris.yaml": _read("iris.yaml", example),
+        "iris-canary.yaml": _read("iris-canary.yaml", example),
+        "setup.yaml": "---\n".join([*map(yaml_writer.dump, (namespace, code)), *runtime]),
         _INPUT: _read(_INPUT),
         _REQUESTS: _read(_REQUESTS),
     }

@@ -12,7 +12,12 @@ from ingressctl.cli.exit_status import CommandError
 from ingressctl.cli.inputs import cluster_reader
 from ingressctl.cli.output import console
 from ingressctl.cluster.client import api_errors, connection, rest
-from ingressctl.cluster.rollouts import release_canaries, release_hook, release_pods
+from ingressctl.cluster.rollouts import (
+    release_aliases,
+    release_canaries,
+    release_hook,
+    release_pods,
+)
 from ingressctl.cluster.rollouts.release_hook import Release
 from ingressctl.cluster.webhook import pin_configurations
 from ingressctl.cluster.webhook.pin_configurations import PinConfiguration
@@ -36,6 +41,13 @@ class ReleaseFlags:
     only_pods: Annotated[
         bool,
         typer.Option("--only-pods", help="Restore the sizes of the pods, and unpin no Route."),
+    ] = False
+    only_aliases: Annotated[
+        bool,
+        typer.Option(
+            "--only-aliases",
+            help="Before an uninstall: have the controller point each alias at its predictor.",
+        ),
     ] = False
     outage: Annotated[
         bool,
@@ -82,39 +94,51 @@ def command(
 def _release(
     flags: ReleaseFlags, connection_flags: options.ConnectionFlags, printer: console.Printer
 ) -> list[Release]:
-    selector, name = label_selector.parse(flags.selector), flags.webhook_configuration
+    selector = label_selector.parse(flags.selector)
 
     async def release() -> list[Release]:
         async with rest.RestClient(
             cluster_reader.to_kubeconfig_selection(connection_flags)
         ) as client:
-            if flags.outage:
-                await _delete_edit_webhooks(client, flags, printer)
-            if name and await release_hook.is_installed(client, name):
-                printer.warn(f"nothing is released, because {name} still runs rollouts")
-                return []
-            kept = await _list_configurations(client, name, printer)
-            if flags.only_pods:
-                await _restore_pods(client, flags, selector, kept, printer)
-                return []
-            releases = await release_hook.release_all(client, flags.namespace, selector, kept)
-            if flags.outage:
-                releases += await release_canaries.release_all(client, flags.namespace, selector)
-            _report(releases, printer)
-            await _restore_pods(client, flags, selector, kept, printer)
-            for configuration in kept:
-                # It matches no Route now, and keeps the pins of a controller that returns.
-                if not (configuration.runs_rollouts or flags.outage):
-                    await _delete_configuration(client, configuration, printer)
-            return releases
+            if not flags.only_aliases:
+                return await _release_plans(client, flags, selector, printer)
+            moved = await release_aliases.release_all(client, flags.namespace, selector)
+            _report(moved, printer)
+            return moved
 
     try:
         return asyncio.run(release())
     except api_errors.ApiStatusError as error:
-        remedy = "check that you may list inferenceservices, and Knative's services and routes"
+        remedy = "check that you may list inferenceservices, and the objects that they own"
         raise CommandError.of(f"cannot read the cluster: {error.message}", remedy) from None
     except (rest.TransportError, connection.ClusterAccessError) as error:
         raise CommandError.of(str(error), "check --kubeconfig and the network") from None
+
+
+async def _release_plans(
+    client: rest.RestClient, flags: ReleaseFlags, selector: Selector, printer: console.Printer
+) -> list[Release]:
+    name = flags.webhook_configuration
+    if flags.outage:
+        await _delete_edit_webhooks(client, flags, printer)
+    if name and await release_hook.is_installed(client, name):
+        printer.warn(f"nothing is released, because {name} still runs rollouts")
+        return []
+    kept = await _list_configurations(client, name, printer)
+    if flags.only_pods:
+        await _restore_pods(client, flags, selector, kept, printer)
+        return []
+    await release_aliases.unmark_all(client, flags.namespace, selector)
+    releases = await release_hook.release_all(client, flags.namespace, selector, kept)
+    if flags.outage:
+        releases += await release_canaries.release_all(client, flags.namespace, selector)
+    _report(releases, printer)
+    await _restore_pods(client, flags, selector, kept, printer)
+    for configuration in kept:
+        # It matches no Route now, and keeps the pins of a controller that returns.
+        if not (configuration.runs_rollouts or flags.outage):
+            await _delete_configuration(client, configuration, printer)
+    return releases
 
 
 def _report(releases: list[Release], printer: console.Printer) -> None:

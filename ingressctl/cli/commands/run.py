@@ -100,9 +100,11 @@ def _build_config(
     providers = controller_selection.select_providers(
         installed, scope.providers, settings.provider, classes.values()
     )
+    if settings.has_only_rollouts:
+        providers = controller_selection.select_alias_providers(providers, scope.providers)
     return ManagerConfig(
         settings=settings,
-        providers={} if settings.has_only_rollouts else providers,
+        providers=providers,
         sources=controller_selection.select_sources(
             scope.controllers, settings, knative=scope.knative
         ),
@@ -139,9 +141,12 @@ def _build_config(
 def _check_rollouts(config: ManagerConfig) -> None:
     if not config.settings.controller.drives_revisions:
         return
-    if not config.knative:
-        raise CommandError.of("--write rollouts conflicts with --no-knative", "remove one of them")
-    if config.webhook is None and not config.options.dry_run:
+    if not (config.providers or config.knative):
+        raise CommandError.of(
+            "--write rollouts with --no-knative would write nothing",
+            "add --providers gateway_api, for aliases",
+        )
+    if config.knative and config.webhook is None and not config.options.dry_run:
         raise CommandError.of(
             "--write rollouts needs the webhooks, which hold back new revisions",
             "add --webhook-port 9443",

@@ -43,7 +43,7 @@ from ingressctl.plan.installation.setup_detection import Evidence
 from ingressctl.reconcile.resources import rbac
 
 _PLATFORM_FIELDS = (
-    *("beside_kserve", "kserve_alone", "kserve_release"),
+    *("beside_kserve", "kserve_alone", "kserve_release", "lacks_aliases"),
     *("compat", "has_second_hop", "has_gateway_sidecar", "ingress_classes", "provider"),
 )
 """The fields of `Settings` that can differ between the two sides."""
@@ -127,6 +127,9 @@ class Resolver(Record):
         for controller in (item.controller for item in platform.evidence if item.controller):
             if settings.controller.routes.has_providers:
                 settings = controllers.adopt_run_flags(settings, controller)
+            elif setup_detection.steers_revisions(controller):
+                has_aliases = controller.providers and controller.compat != "kserve"
+                settings = replace(settings, lacks_aliases=not has_aliases)
             if not self._previews_network_layer(setup, controller):
                 settings = replace(settings, ingress_classes=controller.ingress_classes)
         if any(item.has_released_plans for item in platform.evidence):

@@ -54,8 +54,10 @@ class CacheReporter(CacheObserver):
             )
         elif state == "failing":
             LOG.warning("list failed; retrying", extra={"keys": {**keys, "error": message}})
-        else:
-            LOG.info("listed" if state == "live" else "resource not served", extra={"keys": keys})
+        elif state == "live":
+            LOG.info("listed", extra={"keys": keys})
+        else:  # few clusters have every optional CRD, and a service that needs one reports that
+            LOG.debug("resource not served", extra={"keys": keys})
 
     def forget(self, resource: Resource, namespace: str) -> None:
         """Drop the state of an informer that was stopped."""

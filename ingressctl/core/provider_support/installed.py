@@ -73,6 +73,8 @@ def select_provider(mode: str, ingress: IngressConfig, reader: Reader) -> str:
         return ""
     if reader.pinned_provider and mode == "Standard":
         return reader.pinned_provider
+    if reader.settings.has_only_rollouts and mode == "Standard":
+        return "gateway_api"  # an alias does not depend on the kind of KServe's public routes
     chosen = reader.settings.provider or ingress.provider.get(mode, "")
     if chosen:
         return chosen

@@ -18,6 +18,8 @@ TESTED_GATEWAY = "ingressctl.dev/tested-gateway"
 MOVED_AT = "ingressctl.dev/moved-at"
 """Has the time of an alias's last move, until its known callers' connections have followed."""
 RECORDS = (PROBE_RESULT, TESTED_GATEWAY, MOVED_AT)
+RELEASED = "ingressctl.dev/released"
+"""Set by an uninstall, so that the controller takes an alias off its gateway before it ends."""
 
 
 def build(route: Route) -> dict[str, Any]:

@@ -233,6 +233,8 @@ class Commands(Record, kw_only=True):
     """Returns the predictor's server, if `probe` can judge its responses."""
     edit_canaries: canary_edits.EditCanaries | None = None
     """Computes the edits of `ingressctl canary`."""
+    build_alias: Reconcile | None = None
+    """The part of the reconciler that adds an alias to the routes that KServe writes."""
     predict_rollouts: RolloutPrediction | None = None
     served_rollouts: ServedRollouts | None = None
     is_unexposed: Callable[[Raw, Reader], bool] | None = None

@@ -37,7 +37,8 @@ def _list_outages(namespace: str, snapshot: Snapshot, *, uses_gateway: bool) -> 
             continue
         problem = f"the controller ({controller.ref}) has no ready pod"
         if ROLLOUTS in controller.features and OBJECTS not in controller.features:
-            yield Outage(f"{problem}, so no rollout plan runs", can_fail_requests=False)
+            frozen = " and no alias follows its canaries" if controller.providers else ""
+            yield Outage(f"{problem}, so no rollout plan runs{frozen}", can_fail_requests=False)
         else:
             effect = "no edit reaches the routes"
             if uses_gateway:

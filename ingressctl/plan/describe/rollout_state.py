@@ -5,10 +5,11 @@ from collections.abc import Iterator, Sequence
 from ingressctl.api.formats.mappings import get_mapping, get_text, list_items
 from ingressctl.api.kinds import KNATIVE_SERVICE, VIRTUAL_SERVICE
 from ingressctl.api.kserve import rollout_holds, rollouts
+from ingressctl.api.kserve.derived_names import ALIAS_SUFFIX
 from ingressctl.api.kserve.inferenceservices import KIND, parse_lenient
 from ingressctl.api.kserve.pins import rollout_pins, route_pins
 from ingressctl.api.kserve.rollouts import Progress
-from ingressctl.api.refs import Raw, annotations_of, ref_of
+from ingressctl.api.refs import Raw, Ref, annotations_of, is_alias, ref_of
 from ingressctl.core import control_annotations
 from ingressctl.core.kinds import DEPLOYMENT
 from ingressctl.core.route_format import Backend
@@ -109,6 +110,27 @@ def list_pending(
     settled = ready_state.get_condition(obj, conditions.TRAFFIC_SETTLED)
     if settled.is_unready:
         yield settled.text or "old backends are still draining"
+
+
+def list_pending_at_alias(
+    node: OwnerNode, result: ReconcileResult | None, settings: Settings
+) -> Iterator[str]:
+    """Yield what an alias beside KServe's routes has yet to do. No status reports on it."""
+    if not (result and settings.of_alias_writer):
+        return
+    events = result.outcome.events
+    yield from (event.message for event in events if event.reason == conditions.CALLERS_MOVING)
+
+    def list_shares(route: Raw) -> set[tuple[Ref, int | None]]:
+        backends = stored_routes.iter_object_backends([route], result.providers)
+        return {(backend.service, backend.weight) for backend in backends}
+
+    stored = {child.ref: child.obj for child in node.children}
+    for desired in result.output.objects:
+        ref = ref_of(desired)
+        is_own = ref.name == f"{node.ref.name}{ALIAS_SUFFIX}" and not is_alias(desired)
+        if is_own and (route := stored.get(ref)) and list_shares(route) != list_shares(desired):
+            yield f"{ref} does not have the new weights yet"
 
 
 def _compare_routes(node: OwnerNode, result: ReconcileResult | None) -> Iterator[str]:

@@ -139,7 +139,7 @@ def explain_bypasses(obj: Raw, reader: Reader) -> Iterator[str]:
     """
     if ref_of(obj).group_kind == INFERENCE_SERVICE:
         with suppress(ConfigError, FieldTypeError):  # each has its own finding
-            service = views.read(obj, reader)
+            service, reader = views.read(obj, reader), reader.for_aliases()
             if move := split_bypass.read_move(service):
                 yield move
             elif causes := bypassed_canaries.list_causes(service, reader):
@@ -259,7 +259,7 @@ def _is_never_split(service: InferenceService, reader: Reader) -> bool:
     if service.entry != "predictor" and split_bypass.read_move(service):
         return True
     try:
-        return split_bypass.find_total_bypass(service, reader) is not None
+        return split_bypass.find_total_bypass(service, reader.for_aliases()) is not None
     except ConfigError:  # has its own finding
         return False
 

@@ -8,6 +8,7 @@ object that is being deleted.
 
 import re
 from collections.abc import Iterator
+from itertools import chain
 from typing import Literal
 
 from ingressctl.api.kinds import KNATIVE_SERVICE
@@ -330,7 +331,10 @@ def _evaluate_traffic(
             return WaitStatus.pending(plan if is_explained else cause)
     if progress and not _has_reached(progress, expected):
         return WaitStatus.pending(plan)
-    pending = rollout_state.list_pending(description.node, shares, description.step)
+    pending = chain(
+        rollout_state.list_pending(description.node, shares, description.step),
+        rollout_state.list_pending_at_alias(description.node, description.step, settings),
+    )
     reason = next(pending, "") or next(idle_canaries.list_pending(description), "")
     return WaitStatus.pending(RootCause(ref, "", reason)) if reason else WaitStatus.done()
 

@@ -11,6 +11,7 @@ from itertools import islice
 from ingressctl.api.formats.mappings import get_list, get_text
 from ingressctl.api.kserve import inferencegraphs, inferenceservices, kserve_controller, rollouts
 from ingressctl.api.kserve.config import configmaps
+from ingressctl.api.kserve.derived_names import ALIAS_SUFFIX
 from ingressctl.api.kserve.pins import route_pins
 from ingressctl.api.records import Record, replace
 from ingressctl.api.refs import Raw, kind_of, owner_of, ref_of
@@ -170,6 +171,8 @@ def _read_traces(services: Sequence[Raw], snapshot: Snapshot) -> Evidence | None
     published = next(filter(route_status.is_published, services), None)
     if published and not _has_kserve_routed_since(services, children):
         return Evidence("beside", f"the status of {ref_of(published)}")
+    if not published and (route := _find_added_route(children)):
+        return Evidence("kserve", str(ref_of(route)), has_rollouts=True)
 
     source = "the services' field managers"
     last_writer = managed_fields.find_last_controller((*services, *children))
@@ -191,6 +194,17 @@ def _read_traces(services: Sequence[Raw], snapshot: Snapshot) -> Evidence | None
     if finalizers and all(kserve_controller.FINALIZER in names for names in finalizers):
         return Evidence("kserve", "the services' finalizers")
     return None
+
+
+def _find_added_route(children: Sequence[Raw]) -> Raw | None:
+    """Return the route of an alias, if KServe writes the services' other objects."""
+    aliases = [obj for obj in children if ref_of(obj).name.endswith(ALIAS_SUFFIX)]
+    routes = [obj for obj in aliases if kind_of(obj) in (HTTP_ROUTE, VIRTUAL_SERVICE)]
+    others = (obj for obj in children if obj not in aliases)
+    is_added = (
+        routes and managed_fields.find_last_controller(others) in managed_fields.KSERVE_MANAGERS
+    )
+    return routes[0] if is_added else None
 
 
 def _has_kserve_routed_since(services: Sequence[Raw], children: Sequence[Raw]) -> bool:

@@ -25,6 +25,7 @@ from ingressctl.core.status import conditions, route_status
 from ingressctl.plan.manifests import ownership
 from ingressctl.plan.simulate import (
     knative_webhook,
+    kserve_aliases,
     kserve_controller,
     restores,
     serving_storage,
@@ -332,8 +333,9 @@ def _run_pass(
     for obj in pending:
         ref = ref_of(obj)
         reconcile = SIMULATED.get(ref.group_kind) or sources[ref.group_kind]
-        seen, reconcile = kserve_controller.adapt(obj, reconcile, settings)
-        step = reconcile_one(seen, reconcile, snapshot, settings, now=now, providers=providers)
+        seen, adapted = kserve_controller.adapt(obj, reconcile, settings)
+        step = reconcile_one(seen, adapted, snapshot, settings, now=now, providers=providers)
+        step = kserve_aliases.add(step, obj, snapshot, settings, now=now)
         steps[ref] = _record_shared_writes(step, steps.get(ref))
         if not step.shared.is_empty:
             written.update(

@@ -53,11 +53,14 @@ def correct(
         service = base.get(step.ref) or {}
         stored = stored_routes.list_objects(owner_of(service), base)
         additions = _list_additions(service, stored, base)
+        if settings.of_alias_writer:  # that release's objects are predicted exactly
+            stored = tuple(obj for obj in stored if not _is_alias_object(ref_of(obj), step.ref))
+            additions = [ref for ref in additions if not _is_alias_object(ref, step.ref)]
         findings = [_report_leftover(step.ref, ref) for ref in additions]
         if difference := _find_difference(service, unchanged.get(step.ref, step), stored, base):
             current = simulation.snapshot.get(step.ref) or service
             restored += (*stored, {**current, "status": service["status"]})
-            predicted = list(map(ref_of, step.output.objects))
+            predicted = list(map(ref_of, _list_kserve_routes(step)))
             restored += filter(None, map(base.get, predicted))
             removed += (ref for ref in predicted if not base.exists(ref))
             if step.ref in unchanged:
@@ -65,7 +68,7 @@ def correct(
                     Finding.of(codes.TRAFFIC_CHANGES_UNKNOWN, step.ref, text=difference)
                 )
         else:
-            for desired in step.output.objects:
+            for desired in _list_kserve_routes(step):
                 route = base.get(ref_of(desired))
                 if route and _is_frozen(desired, route, base, settings):
                     restored.append(route)
@@ -92,6 +95,14 @@ def list_overwrites(simulation: Simulation) -> dict[Finding, Raw]:
         if ref_of(desired) == finding.refs[0]
         and (stored := simulation.snapshot.get(finding.refs[0]))
     }
+
+
+def _is_alias_object(ref: Ref, service: Ref) -> bool:
+    return ref.name == f"{service.name}{ALIAS_SUFFIX}"
+
+
+def _list_kserve_routes(step: ReconcileResult) -> list[Raw]:
+    return [obj for obj in step.output.objects if not _is_alias_object(ref_of(obj), step.ref)]
 
 
 def _is_running(obj: Raw | None) -> bool:
@@ -134,7 +145,7 @@ def _find_difference(
     """Describe how a settled service's stored routes differ from the predicted ones, or give ""."""
     if not _is_ready(service) or _is_written_by_ingressctl(service, stored):
         return ""
-    for desired in unchanged.output.objects:
+    for desired in _list_kserve_routes(unchanged):
         ref = ref_of(desired)
         route = base.get(ref)
         if route is None:

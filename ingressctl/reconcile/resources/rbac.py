@@ -11,13 +11,14 @@ from collections.abc import Collection, Iterable, Iterator, Mapping
 from typing import Literal, Protocol
 
 from ingressctl.api.knative.ingresses import CLASS_SUFFIX
-from ingressctl.api.kserve import inferenceservices
+from ingressctl.api.kserve import inferencegraphs, inferenceservices
 from ingressctl.api.records import Record, replace
 from ingressctl.core.kinds import (
     AUTHORIZATION_POLICY,
     CONFIG_MAP,
     DEPLOYMENT,
     HPA,
+    HTTP_ROUTE,
     KNATIVE_ROUTE,
     KNATIVE_SERVICE,
     NAMESPACE,
@@ -26,6 +27,7 @@ from ingressctl.core.kinds import (
     PEER_AUTHENTICATION,
     SCALED_OBJECT,
     SERVICE,
+    VIRTUAL_SERVICE,
     Resource,
 )
 from ingressctl.core.provider import get_traits
@@ -34,6 +36,7 @@ from ingressctl.core.settings import Part
 from ingressctl.core.snapshot import Kind
 from ingressctl.core.source import permissions
 from ingressctl.core.source.permissions import (
+    ALIASES,
     KINGRESS,
     KNATIVE,
     OBJECTS,
@@ -204,9 +207,26 @@ KSERVE_ROLLOUTS = Role(
         *_allow_revision_upkeep(),
         permissions.allow_read(kinds.QUOTAS),
     ),
-    (ROLLOUTS,),
+    (ROLLOUTS, KNATIVE),
 )
 """The role for steering the revisions that KServe creates."""
+
+KSERVE_ALIASES = Role(
+    "aliases",
+    "everywhere",
+    (
+        *map(_allow_read, (DEPLOYMENT, inferencegraphs.KIND, *IN_CLUSTER_SPLIT)),
+        *(
+            replace(_allow_write(kind), verbs=("patch",))  # for replacing the callers' pods
+            for kind in (inferenceservices.KIND, inferencegraphs.KIND)
+        ),
+        permissions.allow_children(kinds.BY_IDENTITY[inferenceservices.KIND]),
+        *map(_allow_write, (SERVICE, HTTP_ROUTE)),
+        _allow_write(VIRTUAL_SERVICE, "provider:istio"),
+    ),
+    (ALIASES,),
+)
+"""The role for adding aliases to the routes that KServe writes."""
 
 CONFIGURATION = (
     Role(
@@ -359,7 +379,7 @@ def list_roles(providers: Iterable[ProviderInfo]) -> tuple[Role, ...]:
     hop_roles = (
         _build_hop_role(provider) for provider in ordered if get_traits(provider).forwards_to_hop
     )
-    parts = (BASE, COMPONENTS, KSERVE_ROLLOUTS)
+    parts = (BASE, COMPONENTS, KSERVE_ROLLOUTS, KSERVE_ALIASES)
     return (*parts, *provider_roles, *namespaced, GATEWAY_ENDPOINTS, *hop_roles)
 
 
@@ -383,6 +403,7 @@ def select_features(
     chosen |= dict.fromkeys(map(get_class_feature, ingress_classes), True)
     provided = set(map(get_provider_feature, providers))
     chosen[MOVES] = len(provided - {XDS}) > 1
+    chosen[ALIASES] = bool(provided) and not chosen[OBJECTS]
     enabled = (feature for feature, is_on in chosen.items() if is_on)
     return frozenset((*enabled, *write, *provided))
 

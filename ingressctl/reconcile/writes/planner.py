@@ -119,7 +119,7 @@ def build_plan(
         )
         return _add_route_record(plan, obj, result)
     if settings.has_only_rollouts:
-        return _plan_rollout(obj, result)
+        return _plan_rollout(obj, result, snapshot, settings, context)
     if result.policy.requires_all_inputs and shared_writes.lacks_input(result, context):
         # A ConfigMap that cannot be read is not one with default values.
         return build_closing_plan(result, snapshot, settings)
@@ -248,15 +248,28 @@ def _plan_translated(
     )
 
 
-def _plan_rollout(obj: Raw, result: ReconcileResult) -> WritePlan:
-    """Plan for a controller that writes no routes, and so has no gateway to wait for."""
-    status = result.status
+def _plan_rollout(
+    obj: Raw, result: ReconcileResult, snapshot: Snapshot, settings: Settings, context: ApplyContext
+) -> WritePlan:
+    """Plan for a controller whose only routes are aliases, which order their own changes."""
+    desired, status = dict(_list_desired(result, settings)), result.status
+    paused = _find_paused(desired, result, snapshot)
+    changes = _list_applies(
+        result, desired, snapshot, has_external_weights=control_annotations.is_external(obj)
+    )
+    applies = (
+        apply
+        for apply in changes
+        if apply.ref not in paused and not apply.is_unsafe_create(context)
+    )
     is_stored = status is None or route_status.encode(obj, status) == (obj.get("status") or {})
     return WritePlan(
+        stages=tuple(_order_stages(result, applies)),
         patches=result.patches,
         status=None if is_stored else status,
+        deletes=safe_pruning.list_stale_routes(result, snapshot, context),
         events=result.outcome.events,
-        findings=result.findings,
+        findings=(*result.findings, *map(_report_paused, paused)),
         requeue_after=result.requeue_after,
         shares_status=True,
     )
@@ -502,9 +515,9 @@ def _report_paused(ref: Ref) -> Finding:
 def _list_desired(result: ReconcileResult, settings: Settings) -> Iterator[tuple[Ref, Raw]]:
     """Yield the managed desired objects: children in order, then routes."""
     for child in result.outcome.children:
-        if child.part in settings.write:
+        if child.part in settings.written_parts:
             yield child.ref, child.body
-    if "routes" in settings.write:
+    if "routes" in settings.written_parts:
         yield from ((ref_of(obj), obj) for obj in result.output.objects)
 
 

@@ -306,6 +306,7 @@ INFERENCE_SERVICE = Source(
             update=served_state.update,
             has_all_traffic=served_state.has_all_traffic,
         ),
+        build_alias=reconcile.build_alias,
         predict_rollouts=RolloutPrediction(
             admit=prediction.admit,
             reconcile=prediction.reconcile,

@@ -6,6 +6,7 @@
 {{- /* A dry run must reject nothing, and a network layer for Knative has nothing to admit. */ -}}
 {{- $isNetworkLayer := and (eq (join " " .Values.controllers) "kingress") (not .Values.knativeServing.enabled) (eq (join " " .Values.write) "routes") -}}
 {{- if or .Values.dryRun $isNetworkLayer }}{{ $_ := set .Values.webhook "enabled" false }}{{ end -}}
+{{- if and .Values.beside (include "ingressctl.kserve.lacksKnative" .) }}{{ $_ := set .Values.knative "enabled" false }}{{ end -}}
 {{- if .Values.knativeServing.enabled }}{{ include "ingressctl.serving.applyDefaults" . }}{{ end -}}
 {{- if .Values.gateway.secondHop.enabled }}{{ include "ingressctl.gateway.applySecondHop" . }}{{ end -}}
 {{- if and .Values.gatewayResource.providers .Values.knative.ingressClasses }}{{ include "ingressctl.dropPreviousClasses" . }}{{ end -}}
@@ -95,11 +96,23 @@ helm.sh/chart: {{ printf "%s-%s" .root.Chart.Name .root.Chart.Version | replace 
 {istio: istio, gateway-api: gateway_api, contour: contour, kourier: envoy}
 {{- end -}}
 
+{{/* "true" if the release adds aliases to the routes that KServe writes. */}}
+{{- define "ingressctl.addsAliases" -}}
+{{- if and .Values.providers (not (without .Values.write "rollouts")) }}true{{ end -}}
+{{- end -}}
+
+{{/* "true" if the release runs rollout plans on the revisions that KServe creates. */}}
+{{- define "ingressctl.steersRevisions" -}}
+{{- include "ingressctl.applyDefaults" . -}}
+{{- if and (has "rollouts" .Values.write) .Values.knative.enabled }}true{{ end -}}
+{{- end -}}
+
 {{/* Space-separated list of the enabled features, as named in rights.yaml. */}}
 {{- define "ingressctl.features" -}}
 {{- include "ingressctl.applyDefaults" . -}}
 {{- $on := .Values.write -}}
 {{- if without .Values.write "rollouts" }}{{ $on = append $on "objects" }}{{ end -}}
+{{- if include "ingressctl.addsAliases" . }}{{ $on = append $on "aliases" }}{{ end -}}
 {{- range .Values.providers }}{{ $on = append $on (printf "provider:%s" .) }}{{ end -}}
 {{- if gt (len (without (uniq .Values.providers) "envoy")) 1 }}{{ $on = append $on "moves" }}{{ end -}}
 {{- if not .Values.dryRun }}{{ $on = append $on "writes" }}{{ end -}}

@@ -12,6 +12,13 @@
 {{- $found | default "kserve" -}}
 {{- end -}}
 
+{{/* "true" if Helm knows the cluster's APIs, since it sees KServe's, and Knative is not among them. */}}
+{{- define "ingressctl.kserve.lacksKnative" -}}
+{{- $apis := .Capabilities.APIVersions -}}
+{{- $isAbsent := and ($apis.Has "serving.kserve.io/v1beta1") (not ($apis.Has "serving.knative.dev/v1")) -}}
+{{- if and $isAbsent (not .Values.knativeServing.enabled) (not .Values.knative.ingressClasses) }}true{{ end -}}
+{{- end -}}
+
 {{/*
 Refuse a first install that would put a second controller on KServe's workloads. Whoever installs
 a release without cluster-scoped roles may not be allowed to look.

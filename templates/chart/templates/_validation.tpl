@@ -144,11 +144,15 @@
 {{- if ne .Values.beside "kserve" -}}
 {{- fail "rollouts in the write list steers the revisions that KServe creates: set beside to kserve, or leave it out, since plans also run with workloads" -}}
 {{- end -}}
-{{- if not (and .Values.knative.enabled (or .Values.webhook.enabled .Values.dryRun)) -}}
-{{- fail "rollouts in the write list needs knative.enabled, and webhook.enabled to hold back new revisions" -}}
+{{- if and .Values.knative.enabled (not (or .Values.webhook.enabled .Values.dryRun)) -}}
+{{- fail "rollouts in the write list needs webhook.enabled to hold back new revisions" -}}
 {{- end -}}
-{{- if and (not $hasObjects) (or .Values.providers .Values.knativeServing.enabled) -}}
-{{- fail "a release that writes only rollouts has no providers: set providers to [], or add routes to the write list" -}}
+{{- if not (or .Values.knative.enabled .Values.providers) -}}
+{{- fail "without knative.enabled, this release would do nothing: set providers to [gateway_api], so that it writes aliases" -}}
+{{- end -}}
+{{- $isSupported := has (sortAlpha (uniq .Values.providers) | join ",") (list "" "gateway_api" "gateway_api,istio") -}}
+{{- if and (not $hasObjects) (or (not $isSupported) .Values.knativeServing.enabled) -}}
+{{- fail "a release that writes only rollouts has providers only for aliases: set providers to [gateway_api, istio] or [], or add routes to the write list" -}}
 {{- end -}}
 {{- end -}}
 {{- end -}}

@@ -120,7 +120,7 @@ def explain_bypass(
 def _find_bypass_remedy(service: InferenceService, reader: Reader) -> str:
     """Return how to split the transformer's calls, or "" if they are not known to be unsplit."""
     with suppress(ConfigError):  # has its own finding
-        for bypass in split_bypass.find_bypasses(service, reader):
+        for bypass in split_bypass.find_bypasses(service, reader.for_aliases()):
             if bypass.caller == split_bypass.TRANSFORMER:
                 return bypass.help
     return ""

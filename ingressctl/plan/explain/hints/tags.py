@@ -55,7 +55,7 @@ def explain_for_inference_service(
     is_previous = not is_standard and selector.tag == PREVIOUS_TAG
     controller = reader.settings.controller
     if is_standard and not controller.routes.routes_standard_tags:
-        fix = "install ingressctl beside KServe, or use Knative mode"
+        fix = "let ingressctl take over the routes (--setup beside)"
         return Hint("KServe alone has no tags in Standard mode", fix)
     if not _has_annotation(service, is_standard) and not (is_knative_host and is_previous):
         return _explain_missing_annotation(service.ref, selector.tag, declared)

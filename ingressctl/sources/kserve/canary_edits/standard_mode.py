@@ -78,7 +78,7 @@ def _check_served(
         return None
     else:
         try:
-            bypass = split_bypass.find_total_bypass(service, reader)
+            bypass = split_bypass.find_total_bypass(service, reader.for_aliases())
         except ConfigError:  # the edit's validation reports it
             return None
         if bypass is None:

@@ -44,6 +44,7 @@ from ingressctl.sources.kserve.inferenceservice import (
     views,
     withdrawn_canaries,
 )
+from ingressctl.sources.kserve.inferenceservice.alias import in_cluster
 from ingressctl.sources.kserve.inferenceservice.phase_result import ComponentsResult
 from ingressctl.sources.kserve.inferenceservice.reconcile_state import (
     RoutingResult,
@@ -53,7 +54,7 @@ from ingressctl.sources.kserve.inferenceservice.routing_phase import run_routing
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
 from ingressctl.sources.kserve.inferenceservice.status import restored_revisions
 from ingressctl.sources.kserve.inferenceservice.views import DISABLE_AUTO_UPDATE
-from ingressctl.sources.kserve.inferenceservice.workloads import held_handover
+from ingressctl.sources.kserve.inferenceservice.workloads import bypassed_canaries, held_handover
 
 if TYPE_CHECKING:
     from ingressctl.sources.kserve.rollouts import phase as rollout_phase
@@ -74,7 +75,7 @@ def reconcile(obj: Raw, *, reader: Reader, now: datetime) -> Outcome:
     """Return the desired workloads, routes and status of an InferenceService."""
     settings = reader.settings
     if settings.has_only_rollouts:
-        outcome = Outcome(keep=KEEP_ALL)
+        outcome = build_alias(obj, reader=reader, now=now)
     else:
         outcome = _add_records(obj, _validate_and_build(obj, reader, now), reader)
     if settings.controller.drives_revisions and rollouts.has_plan_or_state(obj):
@@ -83,6 +84,25 @@ def reconcile(obj: Raw, *, reader: Reader, now: datetime) -> Outcome:
         return outcome
     outcome = held_handover.release(obj, outcome, reader, now)
     return _record_served_spec(held_canaries.strip(obj), outcome, reader)
+
+
+def build_alias(obj: Raw, *, reader: Reader, now: datetime) -> Outcome:
+    """Return only the alias of a service that has callers for it. The status stays KServe's."""
+    if not (reader.providers and _needs_alias(obj, reader)):
+        return Outcome(keep=KEEP_ALL)
+    outcome = _validate_and_build(obj, reader, now)
+    children = tuple(child for child in outcome.children if child.part == "routes")
+    events = bypassed_canaries.build_events(outcome.status or {})
+    return replace(outcome, children=children, status=None, events=events, findings=())
+
+
+def _needs_alias(obj: Raw, reader: Reader) -> bool:
+    try:
+        service = views.read(obj, reader)
+        mode = deployment_modes.resolve(service, configuration.load(reader), reader)
+    except FieldTypeError, configmaps.ConfigError:
+        return False
+    return mode == "Standard" and in_cluster.may_be_called(service, reader)
 
 
 def _add_records(obj: Raw, outcome: Outcome, reader: Reader) -> Outcome:
@@ -144,7 +164,8 @@ def _run_phases(scope: ServiceScope, now: datetime) -> Outcome:
     def build(weighted: ServiceScope) -> Outcome:
         return _build_outcome(weighted, _reconcile_components(weighted, now))
 
-    if not (rollouts.has_plan_or_state(scope.service.raw) or _has_weights_to_size(scope)):
+    is_rolled_out = rollouts.has_plan_or_state(scope.service.raw) or _has_weights_to_size(scope)
+    if scope.reader.settings.has_only_rollouts or not is_rolled_out:
         return build(scope)
     return _reconcile_rollout(replace(scope, now=now), build)
 

@@ -72,7 +72,10 @@ def run_routing_phase(
         tags=names.read(service, deployment_mode, reader),
         variants=variant_options.parse(service, reader),
     )
-    context = _attach_extensions(context)
+    if reader.settings.has_only_rollouts:  # KServe's routes could not refuse a tag that gets lost
+        context = replace(context, tags=names.NO_TAGS, variants=variant_options.UNSET)
+    else:
+        context = _attach_extensions(context)
     if service.stopped:
         return stopping.reconcile_routes(context, deployment_mode), provider
     context = replace(context, tag_callers=_read_tag_callers(context, deployment_mode))

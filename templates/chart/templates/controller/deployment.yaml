@@ -10,7 +10,7 @@ metadata:
   annotations:
     ingressctl.dev/keeps-image-names: "true" # see ingressctl.modelImage
     ingressctl.dev/components: {{ include "ingressctl.components" . | quote }} # see ingressctl.check.removals
-    {{- if has "rollouts" .Values.write }}
+    {{- if include "ingressctl.steersRevisions" . }}
     ingressctl.dev/pins-routes: sized # without it, the webhook of 0.12.0 warns of the upgrade
     {{- end }}
     {{- with include "ingressctl.gateway.listedNamespaces" . }}

@@ -77,12 +77,15 @@ cannot read the cluster renders it too.
 {{- define "ingressctl.localGateway.isNeededBesideKServe" -}}
 {{- $root := first . -}}
 {{- $values := $root.Values -}}
-{{- $writesAliases := and (has "routes" $values.write) (ne $values.compat "kserve") -}}
+{{- $addsAliases := include "ingressctl.addsAliases" $root -}}
+{{- $writesAliases := and (or $addsAliases (has "routes" $values.write)) (ne $values.compat "kserve") -}}
 {{- if and $values.localGateway.create $writesAliases (not $values.configuration.create) -}}
 {{- $ingress := include "ingressctl.localGateway.kserveIngress" $root | fromJson -}}
+{{- /* Only with Gateway API does KServe itself run canaries, which aliases could extend. */ -}}
+{{- $hasUse := or (not $addsAliases) $ingress.enableGatewayApi $values.gatewayResource.className $values.gatewayResource.namespace -}}
 {{- $host := $ingress.localGatewayService | default "" | splitList "." -}}
 {{- $exists := and (gt (len $host) 1) (include "ingressctl.localGateway.lookup" (list $root "v1/Service" (index $host 1) (first $host)) | fromJson) -}}
-{{- if or (last .) (and $values.beside (not $exists) (not (and $values.dryRun $ingress))) }}true{{ end -}}
+{{- if or (last .) (and $values.beside $hasUse (not $exists) (not (and $values.dryRun $ingress))) }}true{{ end -}}
 {{- end -}}
 {{- end -}}
 

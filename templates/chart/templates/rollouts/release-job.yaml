@@ -2,6 +2,9 @@
 Hand the services back to KServe once the controller is gone, or no longer runs rollouts, and start
 each stable version that a rollout has stopped. The Job has its own account, because Helm has deleted
 the controller's permissions by then.
+
+Before an uninstall, a second Job takes the aliases off the gateway. Whoever applies the output of
+`helm template` would start it with the release, so it is rendered only if Helm reads the cluster.
 */}}
 {{- include "ingressctl.applyDefaults" . }}
 {{- $hook := "" }}
@@ -18,7 +21,12 @@ the controller's permissions by then.
 {{- $mine := dict "root" . "component" "release-rollouts" }}
 {{- $name := printf "%s-release-rollouts" (include "ingressctl.fullname" .) }}
 {{- $configuration := include "ingressctl.outsideName" . }}
-{{- $annotations := dict "helm.sh/hook" $hook "helm.sh/hook-delete-policy" "before-hook-creation,hook-succeeded" }}
+{{- $jobs := dict $hook $name }}
+{{- $hasAliases := and (eq $hook "post-delete") (include "ingressctl.addsAliases" .) }}
+{{- if and $hasAliases (lookup "v1" "ConfigMap" (include "ingressctl.configNamespace" .) "inferenceservice-config") }}
+{{- $_ := set $jobs "pre-delete" (printf "%s-release-aliases" (include "ingressctl.fullname" .)) }}
+{{- end }}
+{{- $annotations := dict "helm.sh/hook" (keys $jobs | sortAlpha | join ",") "helm.sh/hook-delete-policy" "before-hook-creation,hook-succeeded" }}
 {{- $role := merge (dict "account" $name "annotations" $annotations) $mine }}
 apiVersion: v1
 kind: ServiceAccount
@@ -37,6 +45,9 @@ metadata:
   (dict "apiGroups" (list "autoscaling.internal.knative.dev") "resources" (list "podautoscalers") "verbs" (list "list" "patch"))
   (dict "apiGroups" (list "apps") "resources" (list "deployments/scale") "verbs" (list "patch"))
   (dict "apiGroups" (list "events.k8s.io") "resources" (list "events") "verbs" (list "create")) }}
+{{- if $hasAliases }}
+{{- $rules = append $rules (dict "apiGroups" (list "") "resources" (list "services") "verbs" (list "list" "patch")) }}
+{{- end }}
 {{- range .Values.namespaces | default (list "") }}
 {{ include "ingressctl.role" (merge (dict "name" (printf "%s-release-rollouts" $configuration) "namespace" . "rules" (toYaml $rules)) $role) }}
 {{- end }}
@@ -45,19 +56,20 @@ metadata:
   (merge (dict "verbs" (list "get" "list")) $webhooks)
   (merge (dict "verbs" (list "delete") "resourceNames" (list (include "ingressctl.webhook.routePins" .))) $webhooks) }}
 {{ include "ingressctl.role" (merge (dict "name" (printf "%s-release-webhook" $configuration) "namespace" "" "rules" (toYaml $rules)) $role) }}
+{{- range $event, $job := $jobs }}
+{{- with $ }}
 ---
 apiVersion: batch/v1
 kind: Job
 metadata:
-  name: {{ $name }}
+  name: {{ $job }}
   namespace: {{ .Release.Namespace }}
   labels:
     {{- include "ingressctl.labels" $mine | nindent 4 }}
   annotations:
-    {{- toYaml $annotations | nindent 4 }}
-    helm.sh/hook-weight: "1"
+    {{- merge (dict "helm.sh/hook" $event "helm.sh/hook-weight" "1") $annotations | toYaml | nindent 4 }}
 spec:
-  backoffLimit: 3
+  backoffLimit: {{ eq $event "pre-delete" | ternary 0 3 }}
   template:
     metadata:
       labels:
@@ -81,7 +93,9 @@ spec:
         imagePullPolicy: {{ .Values.image.pullPolicy }}
         args:
         - release-rollouts
-        {{- if $onlyPods }}
+        {{- if eq $event "pre-delete" }}
+        - --only-aliases
+        {{- else if $onlyPods }}
         - --only-pods
         {{- else }}
         # Whoever applies the output of `helm template` starts this Job with the release.
@@ -105,4 +119,6 @@ spec:
       tolerations:
         {{- toYaml . | nindent 8 }}
       {{- end }}
+{{- end }}
+{{- end }}
 {{- end }}

@@ -7,14 +7,14 @@ apiVersion: admissionregistration.k8s.io/v1
 kind: MutatingWebhookConfiguration
 metadata:
   {{- $metadata := include "ingressctl.webhook.metadata" . | fromYaml }}
-  {{- if has "rollouts" .Values.write }}
+  {{- if include "ingressctl.steersRevisions" . }}
   {{- /* While this is set, release-rollouts leaves the pins alone. */}}
   {{- $metadata = merge $metadata (dict "annotations" (dict "ingressctl.dev/pins-routes" "sized")) }}
   {{- end }}
   {{- toYaml $metadata | nindent 2 }}
 webhooks:
 {{- include "ingressctl.webhook.resources" (dict "root" . "path" "/mutate") }}
-{{- if has "rollouts" .Values.write }}
+{{- if include "ingressctl.steersRevisions" . }}
 {{ include "ingressctl.webhook.plans" (dict "root" . "name" "rollouts" "path" "/mutate-rollouts" "required" true) }}
 {{ include "ingressctl.webhook.pins" (dict "root" . "name" "redundant-pins" "isRedundant" true) }}
 {{- end }}

@@ -86,6 +86,9 @@ def _check_annotations(
                 yield released_plans.report(ref)
             elif not context.settings.controller.drives_revisions:
                 yield _report_ignored(ref, path, key, setup="rollouts")
+        elif key == keys.SPLIT_IN_CLUSTER:
+            if not context.settings.of_alias_writer:
+                yield _report_ignored(ref, path, key, setup="rollouts")
         elif key != keys.IGNORE:  # the CLI reads that one
             yield _report_ignored(ref, path, key)
 

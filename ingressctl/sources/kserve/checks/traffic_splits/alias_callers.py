@@ -68,10 +68,14 @@ def is_created(service: InferenceService, context: KServeContext) -> bool:
         return True
     if stored is not None and not stored_alias.is_own(stored, service):
         return True
-    if not context.settings.controller.routes.splits_in_cluster_calls:
+    if not _has_writer(context):
         return False
     step = context.steps.get(service.ref)
     return stored is not None or step is None or bool(step.errors) or service.stopped
+
+
+def _has_writer(context: KServeContext) -> bool:
+    return context.reader.for_aliases().settings.controller.routes.splits_in_cluster_calls
 
 
 def _list_calls(service: InferenceService, context: KServeContext) -> Iterator[Call]:
@@ -85,7 +89,7 @@ def _is_moved_by_controller(service: InferenceService, context: KServeContext) -
     """Return whether the stored transformer or address has the alias, although no spec names it."""
     obj = context.base.get(service.ref)
     stored = parse_lenient(obj) if obj else None
-    if stored is None or context.settings.controller.routes.splits_in_cluster_calls:
+    if stored is None or _has_writer(context):
         return False
     reader = Reader(context.base, context.settings, providers=context.reader.providers)
     has_moved = in_cluster.has_moved(stored, reader)
@@ -139,6 +143,8 @@ def _report(
 
 def _find_reason(service: InferenceService, context: KServeContext) -> str:
     mode = context.get_mode(service)
+    if context.settings.of_alias_writer and mode == "Standard":
+        return f'the service lacks the annotation {in_cluster.ANNOTATION}: "true"'
     with suppress(configmaps.ConfigError):  # reported by the configuration check
         gateway = in_cluster.find_gateway(service, context.reader, mode)
         if isinstance(gateway, Obstacle):

@@ -19,13 +19,14 @@ from ingressctl.sources.kserve.inferenceservice.workloads.split_bypass import By
 
 def check(context: KServeContext) -> Iterator[Finding]:
     """Report callers that never reach a canary, and opt-ins that have no effect."""
+    reader = context.reader.for_aliases()
     for service in context.services:
         if service.stopped or context.get_mode(service) != "Standard":
             continue
         try:
-            yield from _check_annotation(service, context.reader)
+            yield from _check_annotation(service, reader)
             if context.settings.controller.has(Feature.CANARY_WEIGHTS):
-                yield from _check_callers(service, context.reader)
+                yield from _check_callers(service, reader)
         except configmaps.ConfigError:  # reported by the configuration check
             return
 

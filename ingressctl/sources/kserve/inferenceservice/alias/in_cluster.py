@@ -31,7 +31,7 @@ from ingressctl.core.model import Host
 from ingressctl.core.provider import Provider
 from ingressctl.core.provider_support.installed import find_traits
 from ingressctl.core.results.alias_probes import AliasProbeResult
-from ingressctl.core.routing import mesh_proxies
+from ingressctl.core.routing import alias_service, mesh_proxies
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.values import Value
 from ingressctl.sources.kserve.common import configuration, deployment_modes, domain_templates
@@ -44,6 +44,7 @@ from ingressctl.sources.kserve.inferenceservice.alias.local_gateway import Local
 
 ANNOTATION = keys.SPLIT_IN_CLUSTER
 ANNOTATION_PATH = f"metadata.annotations[{ANNOTATION}]"
+INSTALL = "install ingressctl with values/rollouts.yaml, which leaves KServe's routes on"
 
 
 class InClusterRouting(Value, frozen=True):
@@ -160,6 +161,11 @@ def is_announced(service: InferenceService, reader: Reader) -> bool:
     return is_requested(service) or is_named(service, reader)
 
 
+def may_be_called(service: InferenceService, reader: Reader) -> bool:
+    """Return whether the alias is named or requested, or exists and so may have callers."""
+    return is_announced(service, reader) or stored_alias.find(service, reader) is not None
+
+
 def has_moved(service: InferenceService, reader: Reader) -> bool:
     """Return whether the published address or the transformer's pod template names the alias."""
     if service.spec.transformer is None:
@@ -203,6 +209,8 @@ def has_proxy(service: InferenceService, component: str, reader: Reader) -> bool
 
 def can_route_in_mesh(reader: Reader) -> bool:
     """Return whether the provider writes a mesh's routes. Other roles may not read Namespaces."""
+    if reader.settings.has_only_rollouts:
+        return False
     return find_traits(_select_provider(reader), reader).in_cluster_split == "mesh"
 
 
@@ -256,7 +264,7 @@ def _decide(service: InferenceService, reader: Reader) -> InClusterRouting:
         is_kept=may_have_callers and is_writable,
         is_declined=not is_needed,
     )
-    found = find_gateway(service, reader)
+    found = _check_release(service, reader) or find_gateway(service, reader)
     if isinstance(found, Obstacle):
         return replace(split, obstacle=found)
     if _calls_with_tls(service):
@@ -326,10 +334,19 @@ def _check_name(
     return None
 
 
+def _check_release(service: InferenceService, reader: Reader) -> Obstacle | None:
+    """Return the uninstall that is about to delete the gateway, or to leave its route behind."""
+    if not stored_alias.is_released(service, reader):
+        return None
+    alias, key = stored_alias.get_ref(service), alias_service.RELEASED
+    remedy = f"if it stays, run kubectl annotate service {alias.name} -n {alias.namespace} {key}-"
+    return Obstacle("ingressctl is being uninstalled", remedy, closes_route=True)
+
+
 def _check_writer(reader: Reader) -> Obstacle | None:
     """Return why no controller writes an alias."""
     if not reader.settings.controller.routes.splits_in_cluster_calls:
-        return Obstacle("the cluster runs KServe alone", "install ingressctl beside KServe")
+        return Obstacle("only KServe writes routes", INSTALL)
     if not reader.is_enabled(Switch.PRUNE_STALE_ROUTES):  # the route would outlive its purpose
         return Obstacle("KServe compatibility is on", "use --compat better")
     return None

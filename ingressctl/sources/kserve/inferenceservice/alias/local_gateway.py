@@ -196,7 +196,11 @@ def _assume_charts(configured: LocalGateway, reader: Reader) -> LocalGateway | N
 
 
 def _describe_missing(ref: Ref, reader: Reader) -> Obstacle:
+    """Name the missing object, unless it is KServe's default in a cluster without Knative."""
     watched = reader.settings.watched_namespaces
+    is_stock = f"{ref.namespace}/{ref.name}" == _DEFAULTS["localGateway"]
+    if is_stock and ref.group_kind == GATEWAY and not reader.has_any(KNATIVE_SERVICE):
+        return Obstacle("a cluster-local gateway was not found", _CONFIGURE)
     if watched and ref.namespace not in watched:
         remedy = f"add {ref.namespace} to the controller's namespaces"
         return Obstacle(f"the controller cannot see the cluster-local gateway's {ref}", remedy)

@@ -92,5 +92,10 @@ def may_miss_gateway(service: InferenceService, reader: Reader) -> bool:
     return bool(is_away or read_move_time(service, reader))
 
 
+def is_released(service: InferenceService, reader: Reader) -> bool:
+    """Return whether an uninstall waits for the alias to lead to the predictor."""
+    return bool(_read(service, alias_service.RELEASED, reader))
+
+
 def _read(service: InferenceService, key: str, reader: Reader) -> str:
     return annotations_of(find(service, reader) or {}).get(key, "")

@@ -178,6 +178,8 @@ def _exempt_routed(rule: Rule, context: RoutingContext) -> tuple[Rule, ...]:
 
 def _find_largest_version(context: RoutingContext) -> str:
     """Return the Service with the largest share. The stable one wins a tie."""
+    if stored_alias.is_released(context.service, context.reader):
+        return context.get_backend_name("predictor")  # it outlives every canary
     canaries = canary_weights.list_ready_canaries(context)
     shares = {context.service.canary_name(item): item.trafficPercent for item in canaries}
     shares = {context.get_backend_name("predictor"): 100 - sum(shares.values()), **shares}

@@ -59,6 +59,8 @@ def select_routes(context: RoutingContext) -> Selection | naming.InvalidNameErro
 
 
 def _select_public_routes(context: RoutingContext) -> Selection:
+    if context.reader.settings.has_only_rollouts:
+        return Selection()  # a policy on KServe's route would not cover a second one
     if visibility.is_unexposed(context.service, context.ingress, context.reader):
         return Selection(is_exposed=False)
     if private_hosts.has_private_explainer(context.service.raw, context.reader):

@@ -6,9 +6,11 @@ The condition exists only while it is True, since Argo CD counts every False con
 from ingressctl.api.formats.timestamps import format_timestamp
 from ingressctl.api.kserve.inferenceservices import InferenceService
 from ingressctl.api.kserve.releases import Feature
+from ingressctl.api.refs import Raw
 from ingressctl.api.switches import Switch
+from ingressctl.core.results.outcome import Event
 from ingressctl.core.snapshot import Reader
-from ingressctl.core.status import route_status
+from ingressctl.core.status import conditions, route_status
 from ingressctl.core.status.conditions import CALLERS_MOVING, CANARY_BYPASSED
 from ingressctl.sources.kserve.inferenceservice.alias import alias_moves, in_cluster, stored_alias
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
@@ -38,6 +40,16 @@ def report(scope: ServiceScope) -> None:
             {**item, "trafficPercent": 100 if item["name"] == serving and item.get("ready") else 0}
             for item in draft.fields["canaryStatuses"]
         ]
+
+
+def build_events(status: Raw) -> tuple[Event, ...]:
+    """Return the condition as an Event, for a controller that leaves the status to KServe."""
+    found = conditions.get_condition(status, CANARY_BYPASSED)
+    if not found:
+        return ()
+    if found["reason"] == CALLERS_MOVING:
+        return (Event("Normal", CALLERS_MOVING, found["message"], CANARY_BYPASSED),)
+    return (Event("Warning", CANARY_BYPASSED, found["message"], CANARY_BYPASSED),)
 
 
 def list_causes(service: InferenceService, reader: Reader) -> dict[str, str]:

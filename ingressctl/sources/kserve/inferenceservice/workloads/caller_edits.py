@@ -30,7 +30,10 @@ def describe(caller: Call, service: InferenceService, reader: Reader) -> tuple[s
     words, command = _describe(caller, service, alias, "", reader)
     if caller.kind == "mapping" and not stored_alias.find(service, reader):
         # It would switch to a route that is new.
-        words = f"apply the canary at 0% to create the alias, and then {words}"
+        step = "apply the canary at 0%"
+        if reader.settings.has_only_rollouts:
+            step = f'annotate the service with {in_cluster.ANNOTATION}: "true"'
+        words = f"{step} to create the alias, and then {words}"
     settings = reader.settings
     if not (settings.beside_kserve or "workloads" in settings.write):  # the set-up may be a guess
         words += " (only where ingressctl's controller runs)"

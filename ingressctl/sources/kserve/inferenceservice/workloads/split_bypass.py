@@ -234,7 +234,7 @@ def describe_remedy(service: InferenceService, reader: Reader) -> str:
         return f"remove the annotation {in_cluster.ANNOTATION}"
     obstacle = in_cluster.select(service, reader).obstacle
     if obstacle is None and not reader.settings.controller.routes.splits_in_cluster_calls:
-        return "install ingressctl beside KServe, or use Knative mode"
+        return in_cluster.INSTALL
     if obstacle is None:
         return f"enable the compatibility switch {Switch.SPLIT_IN_CLUSTER.label}"
     return f"{obstacle.reason}; {obstacle.remedy}{describe_mesh(service, reader)}"

@@ -1,0 +1,85 @@
+"""Point the aliases at their predictors before an uninstall deletes the cluster-local gateway.
+
+The controller makes that move, because only it can do so without a lost request. An annotation on
+each alias asks for it, and is removed once the controller is gone.
+"""
+
+import asyncio
+import time
+from collections.abc import Collection
+
+from ingressctl.api.formats.mappings import get_text
+from ingressctl.api.formats.selectors import Selector
+from ingressctl.api.kserve import inferenceservices
+from ingressctl.api.kserve.derived_names import ALIAS_SUFFIX, APP_PREFIX
+from ingressctl.api.records import Record
+from ingressctl.api.refs import Raw, Ref, annotations_of, labels_of, ref_of
+from ingressctl.cluster.client.api_errors import FORBIDDEN, ApiStatusError
+from ingressctl.cluster.client.rest import RestClient
+from ingressctl.cluster.rollouts.release_hook import Release
+from ingressctl.cluster.rollouts.release_requests import list_objects, merge
+from ingressctl.core.kinds import SERVICE
+from ingressctl.core.route_format import parse_service
+from ingressctl.core.routing.alias_service import MOVED_AT, RELEASED
+
+POLL_SECONDS = 5.0
+TIMEOUT_SECONDS = 270.0
+"""Enough for DNS caches and for the callers' new pods, and less than Helm's timeout."""
+_UNMOVED = "its callers may still use the gateway; check that the controller is running"
+
+
+class _Alias(Record):
+    obj: Raw
+    has_moved: bool
+    """Whether it leads to the predictor's pods, and its callers' connections have followed."""
+
+
+async def release_all(
+    client: RestClient, namespaces: Collection[str], selector: Selector
+) -> list[Release]:
+    """Have the controller move each alias, and wait. Raises ApiStatusError or TransportError."""
+    deadline = time.monotonic() + TIMEOUT_SECONDS
+    while True:
+        aliases = await _list_aliases(client, namespaces, selector)
+        await _mark(client, aliases, "true")
+        if all(alias.has_moved for alias in aliases) or time.monotonic() >= deadline:
+            break
+        await asyncio.sleep(POLL_SECONDS)
+    return [
+        Release(ref_of(alias.obj), "" if alias.has_moved else _UNMOVED, not alias.has_moved)
+        for alias in aliases
+    ]
+
+
+async def unmark_all(client: RestClient, namespaces: Collection[str], selector: Selector) -> None:
+    """Let a later installation use the aliases again. Raises ApiStatusError or TransportError."""
+    try:
+        await _mark(client, await _list_aliases(client, namespaces, selector), None)
+    except ApiStatusError as error:
+        if error.status != FORBIDDEN:  # a release without aliases may not list Services
+            raise
+
+
+async def _list_aliases(
+    client: RestClient, namespaces: Collection[str], selector: Selector
+) -> list[_Alias]:
+    stored = {ref_of(obj): obj for obj in await list_objects(client, SERVICE, namespaces)}
+    owners = await list_objects(client, inferenceservices.KIND, namespaces)
+    selected = (obj for obj in owners if selector.selects(labels_of(obj)))
+    aliases = []
+    for service in filter(None, map(inferenceservices.parse_lenient, selected)):
+        alias = stored.get(Ref(*SERVICE, service.namespace, f"{service.name}{ALIAS_SUFFIX}"))
+        if alias is None or not service.owner.controls(alias):
+            continue
+        # For headless pods, the target is a further Service with the predictor's selector.
+        target = parse_service(get_text(alias, "spec", "externalName"), "")
+        app = get_text(stored.get(target), "spec", "selector", "app").removeprefix(APP_PREFIX)
+        has_arrived = service.object_name("predictor") in (target.name, app)
+        aliases.append(_Alias(alias, has_arrived and MOVED_AT not in annotations_of(alias)))
+    return aliases
+
+
+async def _mark(client: RestClient, aliases: list[_Alias], value: str | None) -> None:
+    for alias in aliases:
+        if annotations_of(alias.obj).get(RELEASED) != value:
+            await merge(client, alias.obj, {"metadata": {"annotations": {RELEASED: value}}})

@@ -1,0 +1,59 @@
+"""`release-rollouts --only-aliases` waits until each alias has left its gateway."""
+
+import pytest
+
+from ingressctl.api.refs import annotations_of, owner_of
+from ingressctl.cluster.rollouts import release_aliases
+from ingressctl.core.routing.alias_service import MOVED_AT, RELEASED
+from tests.apiserver import builders
+from tests.controller.pinned_objects import Cluster
+
+pytestmark = pytest.mark.asyncio
+
+GATEWAY, PREDICTOR = "local.gateways.svc.cluster.local", "iris-predictor.team-a.svc.cluster.local"
+
+
+@pytest.fixture
+def cluster(server, kubeconfig, monkeypatch):
+    monkeypatch.setattr(release_aliases, "TIMEOUT_SECONDS", 0)
+    server.put(builders.service("iris"))
+    return Cluster(server, kubeconfig)
+
+
+def put_alias(server, target, annotations=(), *, is_owned=True):
+    owners = [owner_of(server.get("InferenceService", "iris")).reference()] if is_owned else []
+    metadata = {"name": "iris-incluster", "namespace": "team-a", "ownerReferences": owners}
+    metadata["annotations"] = dict(annotations)
+    spec = {"type": "ExternalName", "externalName": target}
+    server.put({"apiVersion": "v1", "kind": "Service", "metadata": metadata, "spec": spec})
+
+
+def is_marked(server):
+    return RELEASED in annotations_of(server.get("Service", "iris-incluster"))
+
+
+@pytest.mark.parametrize(
+    ("target", "annotations", "code"),
+    [(GATEWAY, {}, 2), (PREDICTOR, {MOVED_AT: "2026-01-01T00:00:00Z"}, 2), (PREDICTOR, {}, 0)],
+)
+async def test_it_fails_until_the_callers_have_left(cluster, target, annotations, code):
+    put_alias(cluster.server, target, annotations)
+    assert (await cluster.run("release-rollouts", "--only-aliases")).code == code
+    assert is_marked(cluster.server)
+
+
+async def test_an_alias_that_leads_to_a_canary_has_not_moved(cluster):
+    put_alias(cluster.server, PREDICTOR.replace("iris-", "iris-blue-"))
+    assert (await cluster.run("release-rollouts", "--only-aliases")).code == 2
+
+
+async def test_another_owners_service_is_left_alone(cluster):
+    put_alias(cluster.server, GATEWAY, is_owned=False)
+    assert (await cluster.run("release-rollouts", "--only-aliases")).code == 0
+    assert not is_marked(cluster.server)
+
+
+async def test_the_hook_after_the_uninstall_removes_the_mark(cluster):
+    put_alias(cluster.server, PREDICTOR, {RELEASED: "true"})
+    assert (await cluster.run("release-rollouts")).code == 0
+    assert not is_marked(cluster.server)

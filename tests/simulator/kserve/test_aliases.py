@@ -1,0 +1,129 @@
+"""Beside KServe's own routes, an alias gives a canary its share, and changes nothing else."""
+
+import json
+import shutil
+
+import pytest
+
+from ingressctl.api.annotations.keys import SPLIT_IN_CLUSTER
+from ingressctl.api.kserve.inferenceservices import TAG_ANNOTATION
+from ingressctl.api.refs import Ref, annotations_of, ref_of
+from ingressctl.core.kinds import GATEWAY, HTTP_ROUTE
+from ingressctl.core.routing import alias_service
+from ingressctl.plan.installation import setup_detection
+from tests import tiers
+from tests.cli import cli_runner
+from tests.predictions import releases
+from tests.simulator import installations
+from tests.simulator.kserve import aliases
+from tests.simulator.kserve.aliases import ALIAS, ALIAS_HOST, ROUTE, AliasCluster, service
+from tests.simulator.tagged_callers import NAMESPACE, host, measure
+
+pytestmark = pytest.mark.skipif(not shutil.which("helm"), reason="helm is not on the PATH")
+
+SPLIT = {"v1": 70, "v2": 30}
+PRIVATE = {"networking.kserve.io/visibility": "cluster-local"}
+
+
+@pytest.fixture
+def cluster():
+    with AliasCluster(1) as running:
+        yield running
+
+
+def ask(cluster, folder, *words):
+    dump = releases.write(folder / "dump.json", list(cluster.api.objects.values()))
+    flags = ("-n", NAMESPACE, "--against", dump, "--setup=rollouts", "--kserve-release=0.21")
+    return cli_runner.run(*words, *flags)
+
+
+def list_codes(result):
+    assert result.out, result.err
+    findings = json.loads(result.out)["findings"]
+    return sorted(item["code"] for item in findings if item["level"] != "info")
+
+
+def list_parents(cluster):
+    parents = cluster.api.objects[ROUTE]["spec"]["parentRefs"]
+    return [f"{item['namespace']}/{item['name']}" for item in parents]
+
+
+@pytest.mark.parametrize("seed", tiers.sample(range(12), 1))
+def test_no_edit_loses_a_request(seed):
+    aliases.run(seed)
+
+
+def test_a_canary_alone_gets_no_alias_and_the_check_prints_the_edit(cluster, tmp_path):
+    cluster.deploy(service(calls_alias=False), service("v1", "v2", 30, calls_alias=False))
+    assert {ALIAS, ROUTE}.isdisjoint(cluster.api.objects)
+    assert "annotations" not in cluster.get(service())["status"]
+    assert measure(cluster, "") == {"v1": 100}
+    assert f"--predictor_host=m-incluster.{NAMESPACE}" in ask(cluster, tmp_path, "check").out
+
+
+def test_an_annotation_requests_the_alias(cluster):
+    annotations = {SPLIT_IN_CLUSTER: "true"}
+    cluster.deploy(service("v1", "v2", 30, calls_alias=False, annotations=annotations))
+    assert measure(cluster, "", ALIAS_HOST) == SPLIT
+
+
+def test_the_commands_agree_with_the_controller(cluster, tmp_path):
+    cluster.deploy(service(), service("v1", "v2", 30))
+    assert measure(cluster, "") == SPLIT
+    assert list_codes(ask(cluster, tmp_path, "check", "-ojson")) == []
+    status = json.loads(ask(cluster, tmp_path, "canary", "m", "status", "-ojson").out)
+    assert [item["configured"] for item in status["variants"]] == [70, 30]
+    assert "m-blue-predictor" in ask(cluster, tmp_path, "explain", f"http://{ALIAS_HOST}/").out
+
+    unchanged = releases.write(tmp_path / "same.json", [service("v1", "v2", 30)])
+    assert "HTTPRoute m-incluster" not in ask(cluster, tmp_path, "preview", "-f", unchanged).out
+    raised = releases.write(tmp_path / "raised.json", [service("v1", "v2", 60)])
+    preview = ask(cluster, tmp_path, "preview", "-f", raised).out
+    assert "HTTPRoute m-incluster" in preview
+    assert "30% -> 60%" in preview
+
+
+def test_the_set_up_is_detected_without_a_controllers_deployment(cluster):
+    cluster.deploy(service())
+    evidence = setup_detection.detect(cluster.snapshot)
+    assert (evidence.setup, evidence.has_rollouts) == ("kserve", True)
+
+
+def test_the_route_is_only_at_the_local_gateway_and_reads_no_tag(cluster):
+    cluster.deploy(service("v1", "v2", 0, annotations={TAG_ANNOTATION: "true"}))
+    assert list_parents(cluster) == ["gateways/local"]
+    assert measure(cluster, "blue", ALIAS_HOST) == {"v1": 100}
+    assert "annotations" not in cluster.get(service())["status"]
+
+
+def test_a_public_gateway_gets_no_route(cluster):
+    public = cluster.installation.listeners[0]
+    cluster.configure(localGateway=installations.PUBLIC_GATEWAY, localGatewayService=public.host)
+    cluster.api.remove(Ref(*GATEWAY, "gateways", "local"))
+    cluster.deploy(service("v1", "v2", 30))
+    assert ROUTE not in cluster.api.objects
+    assert measure(cluster, "") == {"v1": 100}
+    assert any("gateway is public" in event.message for event in cluster.events)
+
+
+@pytest.mark.parametrize("calls_alias", [True, False])
+def test_kserves_routes_are_left_alone_even_if_the_service_becomes_private(cluster, calls_alias):
+    cluster.deploy(service(calls_alias=calls_alias))
+    cluster.kserve.stop()
+    before = [obj for obj in cluster.api.list_kind(HTTP_ROUTE) if ref_of(obj) != ROUTE]
+    cluster.sync(service(calls_alias=calls_alias, labels=PRIVATE))
+    cluster.run(120)
+    assert [obj for obj in cluster.api.list_kind(HTTP_ROUTE) if ref_of(obj) != ROUTE] == before
+    assert measure(cluster, "", host("m")) == {"v1": 100}
+
+
+def test_an_uninstall_leaves_the_alias_at_the_predictor_whatever_the_shares(cluster):
+    cluster.deploy(service(), service("v1", "v2", 80))
+    cluster.mark_released()
+    for _ in range(150):
+        cluster.run(1)
+        assert "failed" not in measure(cluster, "")
+    alias = cluster.api.objects[ALIAS]
+    assert alias["spec"]["externalName"] == f"m-predictor.{NAMESPACE}.svc.cluster.local"
+    assert alias_service.MOVED_AT not in annotations_of(alias)
+    assert ROUTE not in cluster.api.objects

@@ -7,6 +7,7 @@ import contextlib
 import http.client
 import json
 import re
+import sys
 import threading
 from collections import Counter
 from pathlib import Path
@@ -45,6 +46,17 @@ IN_STANDARD_MODE = {
     "iris-predictor-00002": "iris-blue-predictor",
     "PREV   LATEST": "STABLE BLUE",
 }
+AGENT = """
+import http.server
+
+class Handler(http.server.BaseHTTPRequestHandler):
+    def do_GET(self):
+        self.send_response(200)
+        self.end_headers()
+
+http.server.HTTPServer(("", 9081), Handler).serve_forever()
+"""
+"""Passes the probe of the sidecar that KServe adds to a model without a `storageUri`."""
 OTHER_PLATFORMS = re.compile(r"(?i).*(?:knative|istio).*")
 
 
@@ -124,7 +136,8 @@ def read_edit(heading):
 @pytest.fixture(scope="module")
 def images():
     program = Path(kserve_home.__file__).with_name("kserve_transformer.py")
-    return kserve.list_images() | {"prepare": [str(kserve_home.ensure_python()), str(program)]}
+    transformer = [str(kserve_home.ensure_python()), str(program)]
+    return kserve.list_images() | {"prepare": transformer, "agent": [sys.executable, "-c", AGENT]}
 
 
 @pytest.fixture(scope="module")

@@ -2,12 +2,13 @@
 
 import json
 import socket
+from types import SimpleNamespace
 
 import pytest
 from aiohttp import web
 
 from ingressctl.api.records import replace
-from ingressctl.cli.canary.compare import routes
+from ingressctl.cli.canary.compare import routes, runner
 from ingressctl.cluster.rollouts.comparison import replay
 from ingressctl.plan.describe import proxied_routes
 from tests.cli.compare_servers import ROWS, predict
@@ -136,3 +137,16 @@ def test_tags_prints_a_request_for_each_version(cluster):
     )
     assert "kubectl proxy" in done.out
     assert "knative" not in (done.out + done.err).lower()
+
+
+def test_a_canary_that_is_starting_is_awaited(cluster, monkeypatch):
+    def finish_start(seconds):
+        available.update(status="True", reason="MinimumReplicasAvailable")
+
+    conditions = cluster.find("Deployment", BLUE)["status"]["conditions"]
+    available = next(item for item in conditions if item["type"] == "Available")
+    available.update(status="False", reason="MinimumReplicasUnavailable")
+    monkeypatch.setattr(runner, "time", SimpleNamespace(monotonic=lambda: 0, sleep=finish_start))
+    done = compare(cluster, "--status-only")
+    assert done.code == 0, done.err
+    assert "blue is not ready; waiting for its pods" in done.err

@@ -4,6 +4,7 @@ import asyncio
 import gc
 import signal
 import tempfile
+import time
 from collections.abc import Callable, Sequence
 from contextlib import AbstractAsyncContextManager, AbstractContextManager, suppress
 from typing import NamedTuple
@@ -24,7 +25,8 @@ from ingressctl.cli.canary.compare.sides import Side
 from ingressctl.cli.canary.target import Target
 from ingressctl.cli.exit_status import CommandError
 from ingressctl.cli.inputs import cluster_reader
-from ingressctl.cli.output.console import Printer, pluralize
+from ingressctl.cli.output.console import Printer, SilentPrinter, pluralize
+from ingressctl.cluster.rollouts.comparison import answering_pods
 from ingressctl.cluster.rollouts.comparison.replay import Bounds, Replay
 from ingressctl.cluster.rollouts.comparison.sender import Sender
 from ingressctl.cluster.rollouts.comparison.worker import Worker
@@ -32,6 +34,7 @@ from ingressctl.plan.describe.inspector import Description
 
 PROGRESS_SECONDS = 5.0
 DEFAULT_TIMEOUT_SECONDS = 3600.0
+MAX_START_SECONDS = 600.0
 
 
 class Selection(NamedTuple):
@@ -89,7 +92,7 @@ def _compare(
     state, on_cluster = target.reconcile(printer), target.context.on_cluster
     if on_cluster and target.context.overlay.inputs:
         raise CommandError.of("compare calls what is deployed, not the files", "omit -f")
-    pair = sides.select(target, state, selection.names, selection.component)
+    target, state, pair = _select_started(selection, target, state, job.bounds.seconds, printer)
     pair = connection.choose(target, state, pair, flags, printer)
     addresses = [endpoints.build(target, side, state, flags) for side in pair]
     if advice.bypasses_transformer(state, pair[0]):
@@ -127,6 +130,29 @@ def _compare(
         return exit_status.NOT_READY
     codes = {Result.PASSED: exit_status.OK, Result.INCONCLUSIVE: exit_status.ERROR}
     return codes.get(result.verdict.result, exit_status.CHANGES_OR_FINDINGS)
+
+
+def _select_started(
+    selection: Selection, target: Target, state: Description, seconds: float, printer: Printer
+) -> tuple[Target, Description, tuple[Side, Side]]:
+    """Wait while the canary starts, as `wait` does not for one at 0% that has no tag."""
+    deadline, reported = time.monotonic() + min(seconds, MAX_START_SECONDS), ""
+    while True:
+        try:
+            return target, state, sides.select(target, state, selection.names, selection.component)
+        except sides.StartingError as error:
+            if time.monotonic() >= deadline:
+                raise
+            if str(error) != reported:
+                printer.info(f"notice: {error}; waiting for its pods")
+            reported = str(error)
+        time.sleep(answering_pods.POLL_SECONDS)
+        target, state = _reload(selection)
+
+
+def _reload(selection: Selection) -> tuple[Target, Description]:
+    target = selection.load(SilentPrinter())
+    return target, target.describe(target.context.overlay.snapshot)
 
 
 async def _replay(
@@ -173,8 +199,7 @@ async def _report_progress(tally: Tally, printer: Printer) -> None:
 
 
 def _require_unchanged(selection: Selection, fingerprint: tuple[object, ...]) -> None:
-    target = selection.load(Printer(options.OutputFlags(quiet=True)))
-    state = target.describe(target.context.overlay.snapshot)
+    target, state = _reload(selection)
     pair = sides.select(target, state, selection.names, selection.component)
     if sides.get_fingerprint(state, pair) != fingerprint:
         raise CommandError.of(

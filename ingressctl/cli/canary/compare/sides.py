@@ -9,18 +9,23 @@ from ingressctl.api.refs import Raw, Ref, annotations_of, uid_of
 from ingressctl.cli.canary import changes
 from ingressctl.cli.canary.compare import routes
 from ingressctl.cli.canary.target import Target
-from ingressctl.cli.exit_status import CommandError
+from ingressctl.cli.exit_status import CommandError, Problem
 from ingressctl.core.controllers import remedies
 from ingressctl.core.kinds import DEPLOYMENT, KNATIVE_REVISION
 from ingressctl.core.source.canary_edits import Request
 from ingressctl.extensions.second_hop import envoy_hop
 from ingressctl.plan.describe import proxied_routes, update_failures
 from ingressctl.plan.describe.inspector import Description
+from ingressctl.plan.describe.owner_chain import OwnerNode
 from ingressctl.plan.describe.tag_routes import TagRoute
-from ingressctl.plan.describe.traffic_splits import Share, TrafficSplit
+from ingressctl.plan.describe.traffic_splits import STARTING, Share, TrafficSplit
 from ingressctl.plan.manifests import overlay
 from ingressctl.plan.simulate import revision_history
 from ingressctl.reconcile.resources import kind_names
+
+
+class StartingError(CommandError):
+    """A Standard-mode version has yet to start its pods, and nothing shows that it will fail."""
 
 
 class Side(Record):
@@ -121,14 +126,12 @@ def _select_split(target: Target, state: Description, component: str) -> tuple[T
         )
     component = component or next(iter(found), "predictor")
     if component not in found:
-        ways = remedies.offer(
-            target.context.settings.controller,
-            *remedies.WAYS_TO_CANARY,
-            "change the model with canaryTrafficPercent: 0 in Knative mode",
-        )
+        ways = "change the model with canaryTrafficPercent: 0"
+        if any(share.role for split in state.splits for share in split.shares):  # Standard mode
+            ways = remedies.offer(target.context.settings.controller, *remedies.WAYS_TO_CANARY)
         raise CommandError.of(
             f"{target.ref} has no canary to compare with",
-            f"add one at 0%: {ways}",
+            f"add one at 0%: {ways or 'use spec.canary'}",
         )
     return found[component], component
 
@@ -183,10 +186,20 @@ def _require_settled(share: Share, split: TrafficSplit, state: Description) -> N
         problem = "still has pods of an earlier version"
     else:
         return
-    remedy = f"run ingressctl wait {kind_names.format_arguments(ref)} --for rollout"
+    error = StartingError if _is_starting(share, node) else CommandError
+    raise error([Problem(f"{ref}: {share.variant} {problem}", _suggest_waiting(state))])
+
+
+def _suggest_waiting(state: Description) -> str:
     if state.rollout and state.rollout.phase == "RolledBack":
-        remedy = f"the model was rolled back ({state.rollout.message}); revert or replace it"
-    raise CommandError.of(f"{ref}: {share.variant} {problem}", remedy)
+        return f"the model was rolled back ({state.rollout.message}); revert or replace it"
+    return f"run ingressctl wait {kind_names.format_arguments(state.ref)} --for rollout"
+
+
+def _is_starting(share: Share, deployment: OwnerNode) -> bool:
+    has_failed = share.state.status == "False" or update_failures.has_failing_pods(deployment)
+    is_changing = share.state == STARTING or update_failures.has_old_pods(deployment)
+    return share.role == "canary" and is_changing and not has_failed
 
 
 def _is_same_version(target: Target, state: Description, stable: Side, canary: Side) -> bool:

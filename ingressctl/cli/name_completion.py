@@ -46,7 +46,7 @@ ObjectArgument = Annotated[
         autocompletion=complete_objects,
     ),
 ]
-"""The KIND/NAME argument of `describe`, `graph` and `wait`."""
+"""The KIND/NAME argument of `describe` and `graph`."""
 
 
 def _list_names(word: str, flags: Mapping[str, Any]) -> frozenset[str]:

@@ -61,6 +61,7 @@ _CLOSED_HOSTS = (
 """A host is less open than its owner may expect. Closing one that answered has its own finding."""
 
 _ADVICE = (
+    codes.CANARY_TOO_SMALL,
     codes.CLUSTER_WARNS,
     codes.KNATIVE_SETTING_IS_DISCOURAGED,
     codes.SCHEME_DIFFERS_FROM_KNATIVE,

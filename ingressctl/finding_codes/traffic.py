@@ -177,6 +177,42 @@ ingressctl check -f example.yaml --against none --compat kserve
 Fix: Use `--compat kserve,+tag-routing` for the controller and the CLI, or remove the annotation.
 """
 
+CANARY_TOO_SMALL = define(
+    "IC3206",
+    "warning",
+    "canary has too few pods for its share",
+    "canary {canary} does not autoscale, and has {pods} for {share}% of the traffic; that share "
+    "takes {needed} once the service needs all its {maximum} replicas",
+    "set the canary's minReplicas to {needed} and the predictor's to {total}, or lower its share "
+    "to {safe}% and then promote it",
+)
+"""Cause: In Standard mode, KServe gives a canary a fixed number of pods: its `minReplicas`, or else
+its share of the predictor's `minReplicas`. Only the predictor autoscales, so the canary is
+overloaded when the traffic peaks.
+
+Example: One pod gets all requests of a service that may need twenty.
+
+```yaml
+apiVersion: serving.kserve.io/v1beta1
+kind: InferenceService
+metadata:
+  name: iris
+  annotations: {serving.kserve.io/deploymentMode: Standard}
+spec:
+  predictor:
+    maxReplicas: 20
+    model: {modelFormat: {name: sklearn}, storageUri: gs://models/iris/1}
+  canary:
+    - trafficPercent: 100
+      predictor:
+        name: blue
+        model: {name: "", modelFormat: {name: sklearn}, storageUri: gs://models/iris/2}
+```
+
+Fix: Give the canary more pods with its `minReplicas`. KServe subtracts those from the predictor's
+`minReplicas`, so raise that too. Or keep the share low, and promote the canary.
+"""
+
 TIMEOUT_EXCEEDS_MAXIMUM = define(
     "IC3210",
     "error",

@@ -41,8 +41,11 @@ def find_problem(words):
     name, *arguments = words
     try:
         values = main.load(name).make_context(name, arguments).params
+        if name == "wait" and not values["names"]:
+            return "" if values["filename"] else "nothing to wait for"
         if name in _NAMESPACED:
-            targets.split(target := values.get("target") or values["name"])
+            target = values.get("target") or values.get("name") or values["names"][0]
+            targets.split(target)
     except CommandError as error:
         return error.problems[0].cause
     except Exception as error:  # typer does not export the class of its usage errors

@@ -16,7 +16,9 @@ from ingressctl.core import control_annotations, findings
 from ingressctl.core.results.outcome import Origin
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.canary_edits import CanaryError, Edit, Request, format_split
+from ingressctl.finding_codes import codes
 from ingressctl.plan.describe import installation_outages, traffic_splits
+from ingressctl.plan.describe.inspector import Description
 from ingressctl.plan.installation import setup_detection
 from ingressctl.plan.manifests import overlay
 from ingressctl.plan.manifests.loader import Document
@@ -86,7 +88,15 @@ def _iter_predicted_warnings(
     if has_canary_traffic and is_provider_known:
         yield from after.warnings
     if request.action == "set" and _knows_revisions(target) and not _get_weights(edit.obj):
-        yield from _explain_revisions(target, edit)
+        yield from traffic_splits.explain_single_revision(_describe_edited(target, edit).splits)
+
+
+def warn_of_small_canaries(target: Target, edit: Edit, printer: Printer) -> None:
+    """Print the finding of a canary with too few pods for its new share, as a preview does."""
+    if any(_get_weights(edit.obj).values()):
+        found = _describe_edited(target, edit).findings
+        small = [finding for finding in found if finding.code == codes.CANARY_TOO_SMALL]
+        printer.print_findings(small, threshold="error")
 
 
 def _knows_revisions(target: Target) -> bool:
@@ -100,13 +110,11 @@ def _knows_revisions(target: Target) -> bool:
     return has_baseline and not any(revision_history.list_canaries(target.obj))
 
 
-def _explain_revisions(target: Target, edit: Edit) -> Iterator[str]:
-    """Yield what `canary status` will print about a split between a revision and itself."""
+def _describe_edited(target: Target, edit: Edit) -> Description:
+    """Return what `canary status` will describe once the edit is applied."""
     context = replace(target.context, overlay=_overlay_edit(target, edit))
     state = command_state.predict(context)
-    if obj := state.snapshot.get(target.ref):
-        splits = command_state.describe(obj, state, context).splits
-        yield from traffic_splits.explain_single_revision(splits)
+    return command_state.describe(state.snapshot.get(target.ref) or edit.obj, state, context)
 
 
 def _overlay_edit(target: Target, edit: Edit) -> overlay.Overlay:

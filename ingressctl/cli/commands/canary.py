@@ -106,7 +106,7 @@ def command(
     with diagnostics.handle_errors(output_flags) as printer:
         input_flags, base = project_lookup.fill_baseline(input_flags, base)
         lookup = _ServiceLookup(name, input_flags, reconcile_flags, provider_flags, base)
-        load = partial(lookup.load, for_status=action == "status", dry_run=flags.dry_run)
+        load = partial(lookup.load, action=action, dry_run=flags.dry_run)
         _check_usage(action, arguments, input_flags, flags)
         if metrics_flags.measure and (action != "status" or flags.watch or metrics_flags.urls):
             remedy = "use it with status, and without --watch, --prometheus-url or --envoy-url"
@@ -143,7 +143,7 @@ class _ServiceLookup(Record):
     provider_flags: options.ProviderFlags
     base: options.BaselineFlags
 
-    def load(self, printer: Printer, *, for_status: bool, dry_run: bool) -> Target:
+    def load(self, printer: Printer, *, action: str, dry_run: bool) -> Target:
         """Read the service. With files, the cluster is read only if --against asks for it."""
         baseline = self.base
         if self.input_flags.has_files and not baseline.against:
@@ -154,12 +154,16 @@ class _ServiceLookup(Record):
             self.provider_flags,
             baseline,
             printer,
-            with_descendants=for_status,
+            with_descendants=action in ("status", "compare"),
             reconciles_base=dry_run,
             as_written=True,
         )
         found = target.find(self.name, context, self.input_flags.namespace)
-        return found if for_status else target.with_revisions(found, baseline, printer)
+        return (
+            found
+            if action in ("status", "compare")
+            else target.with_revisions(found, baseline, printer)
+        )
 
     def format_command(self, component: str, *, dry_run: bool) -> str:
         """Return `canary NAME set` with the flags that select the same object in the same place."""
@@ -232,6 +236,8 @@ def _edit(
         if edit.staged_canary and cluster is not None:
             printer.info("promote takes several edits here, which avoids the risks of a single one")
         return
+    if request.action == "set":
+        changes.warn_of_small_canaries(service, edit, printer)
     if edit.staged_canary and cluster is not None:
         staged = promotion.ClusterPromotion(service, request, cluster, printer)
         staged.run(edit.staged_canary, seconds or promotion.DEFAULT_TIMEOUT_SECONDS)

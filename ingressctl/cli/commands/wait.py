@@ -1,7 +1,8 @@
 """``ingressctl wait``: wait for a condition, stopping early on a terminal failure."""
 
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
+from functools import partial
 from typing import Annotated
 
 import typer
@@ -21,14 +22,17 @@ from ingressctl.cli.exit_status import CommandError, Problem
 from ingressctl.cli.inputs import cluster_reader, cluster_watch, command_context
 from ingressctl.cli.inputs.command_context import CommandContext
 from ingressctl.cli.output.console import Printer
-from ingressctl.core.snapshot import Snapshot
+from ingressctl.core.snapshot import Kind, Snapshot
 from ingressctl.plan.describe import inspector, wait_conditions
 from ingressctl.plan.describe.wait_conditions import WaitCondition, WaitStatus
 from ingressctl.plan.routing.effective_state import EffectiveState
+from ingressctl.plan.traffic import entry_points
 from ingressctl.reconcile.resources import kind_names
 from ingressctl.sources import registry
 
 LASTING_SECONDS = 1.0
+_LIST_SECONDS = 10.0
+"""The time to read a further namespace, if an earlier one has used up the timeout."""
 
 _ROLLOUT_KINDS = tuple(
     kind for kind, source in registry.BY_KIND.items() if source.commands.edit_canaries
@@ -38,7 +42,15 @@ _ROLLOUT_KINDS = tuple(
 @options.command
 def command(
     *,
-    target: name_completion.ObjectArgument,
+    names: Annotated[
+        list[str] | None,
+        typer.Argument(
+            metavar="[KIND/NAME]...",
+            help="Objects such as isvc/iris [default: the services and graphs in the files].",
+            show_default=False,
+            autocompletion=name_completion.complete_objects,
+        ),
+    ] = None,
     condition_text: Annotated[
         str | None,
         typer.Option(
@@ -61,12 +73,13 @@ def command(
     base: options.BaselineFlags,
     output_flags: options.OutputFlags,
 ) -> None:
-    """Wait until an object is ready, showing what it is waiting for.
+    """Wait until objects are ready, showing what they are waiting for.
 
     Each new reason that lasts for a second is printed with the elapsed time. The wait ends early
     on a failure that needs your action: an admission rejection, a missing CRD, an invalid
     ConfigMap, a name or host conflict, a model or revision that fails at startup, or an exceeded
-    progress deadline. Files are checked only once.
+    progress deadline. Without a name, it waits in the cluster for each service and graph that the
+    files have. With a name or without a cluster, files are checked only once.
 
     An InferenceService or a Knative Service must also serve its latest spec with the desired
     weights, and a rollback is a terminal failure. Under a rollout plan, those are the weights of
@@ -74,28 +87,95 @@ def command(
     reads only that condition, which stays true while an older model serves.
 
     Exits with 0 when the condition is met, with 3 on a timeout or terminal failure, and with 2 if
-    the object is not found or an input object is rejected.
+    an object is not found or an input object is rejected.
 
     Examples:
       ingressctl wait isvc/model                                        # needs a kubeconfig
-      ingressctl wait isvc/model --timeout 10m -q                       # needs a kubeconfig
+      ingressctl wait -f models/ --timeout 10m -q                       # needs a kubeconfig
       ingressctl wait isvc/model --for rollout --timeout 1h             # needs a kubeconfig
       ingressctl wait deploy/model-predictor --for condition=Available  # needs a kubeconfig
     """
     with diagnostics.handle_errors(output_flags) as printer:
         printer.reports_readiness = True
-        targets.split(target)
+        for name in names or ():
+            targets.split(name)
         condition = None if condition_text is None else _parse_condition(condition_text)
         seconds = cluster_reader.parse_duration(timeout, "--timeout") or 0.0
-        context = command_context.build_whole(
-            input_flags, reconcile_flags, provider_flags, base, printer, with_descendants=True
-        )
-        waiter = _Waiter(target, condition, context, printer, input_flags.namespace)
-        failed = waiter.start()
-        if context.on_cluster and not context.overlay.inputs and seconds and not waiter.is_done:
-            waiter.watch(base, seconds)
-        code = waiter.report_result()
+
+        def load(inputs: options.InputFlags) -> CommandContext:
+            return command_context.build_whole(
+                inputs, reconcile_flags, provider_flags, base, printer, with_descendants=True
+            )
+
+        if not (names or input_flags.has_files):
+            raise CommandError.of("nothing to wait for", "name an object, or pass files with -f")
+        groups = _select(names or (), input_flags, load)
+        started_at, failed = time.monotonic(), False
+        waiters: list[_Waiter] = []
+        for context, namespace, selected in groups:
+            # A wait must not assume that pods become ready.
+            state = command_state.predict(context, after_rollout=False)
+            failed |= diagnostics.report_failures(state, context, printer)
+            for name in selected:
+                obj = targets.find_object(name, context, state.snapshot, namespace=namespace)
+                is_implied = not names and ref_of(obj).group_kind not in _ROLLOUT_KINDS
+                own = None if is_implied and condition and condition.traffic else condition
+                waiters.append(_Waiter(obj, own, context, printer))
+                waiters[-1].start(obj, state)
+        if seconds:
+            _watch(waiters, base, printer, started_at + seconds)
+        code = max(waiter.report_result() for waiter in waiters)
         raise typer.Exit(exit_status.ERROR if failed else code)
+
+
+def _select(
+    names: Sequence[str],
+    inputs: options.InputFlags,
+    load: Callable[[options.InputFlags], CommandContext],
+) -> list[tuple[CommandContext, str, Sequence[str]]]:
+    """Return the objects' names, with their context and namespace. Raises CommandError."""
+    context = load(inputs)
+    if names:
+        return [(context, inputs.namespace, names)]
+    by_namespace: dict[str, list[str]] = {}
+    for ref in (
+        item.ref for item in context.overlay.inputs if item.ref.group_kind in entry_points.KINDS
+    ):
+        by_namespace.setdefault(ref.namespace, []).append(kind_names.format_name(ref))
+    if not by_namespace:
+        raise CommandError.of("the files have no service or graph", "add -R, or name an object")
+    return [
+        (load(options.InputFlags(namespace=key)) if context.on_cluster else context, key, selected)
+        for key, selected in by_namespace.items()
+    ]
+
+
+def _watch(
+    waiters: Sequence[_Waiter], base: options.BaselineFlags, printer: Printer, deadline: float
+) -> None:
+    """Watch the cluster until all waits are done or time out. One watch serves a namespace."""
+    groups: dict[tuple[str, Kind], list[_Waiter]] = {}
+    for waiter in waiters:
+        if waiter.context.on_cluster and not (waiter.context.overlay.inputs or waiter.is_done):
+            groups.setdefault((waiter.ref.namespace, waiter.ref.group_kind), []).append(waiter)
+    for index, group in enumerate(groups.values()):
+        cluster_watch.watch(
+            group[0].ref,
+            group[0].context,
+            base,
+            printer,
+            partial(_update_all, group),
+            seconds=max(deadline - time.monotonic(), _LIST_SECONDS if index else 0.1),
+            recheck_seconds=LASTING_SECONDS,
+        )
+
+
+def _update_all(waiters: Sequence[_Waiter], snapshot: Snapshot) -> bool:
+    """Evaluate a new snapshot. Return whether all waits are done."""
+    for waiter in waiters:
+        if not waiter.is_done:
+            waiter.update(snapshot)
+    return all(waiter.is_done for waiter in waiters)
 
 
 def _parse_condition(text: str) -> WaitCondition:
@@ -134,23 +214,16 @@ class _Waiter:
     """Evaluates the condition on every change and prints progress."""
 
     def __init__(
-        self,
-        target: str,
-        condition: WaitCondition | None,
-        context: CommandContext,
-        printer: Printer,
-        namespace: str,
+        self, obj: Raw, condition: WaitCondition | None, context: CommandContext, printer: Printer
     ) -> None:
-        self._target = target
+        self.ref = ref_of(obj)
         self._is_default = condition is None
         self._condition = condition or WaitCondition()
-        self._context = context
+        self.context = context
         self._printer = printer
-        self._namespace = namespace
         self._started_at = time.monotonic()
         self._reasons = ReasonLog(printer.info)
         self._status = WaitStatus.pending(None)
-        self._ref = Ref("", "", "", "")
         self._rollout: Progress | None = None
 
     @property
@@ -158,52 +231,31 @@ class _Waiter:
         """Whether the condition is met or can no longer be met."""
         return self._status.met or self._status.is_terminal
 
-    def start(self) -> bool:
-        """Evaluate the condition once. Return whether any input failed to reconcile."""
-        context = self._context
-        # A wait must not assume that pods become ready.
-        state = command_state.predict(context, after_rollout=False)
-        failed = diagnostics.report_failures(state, context, self._printer)
-        obj = targets.find_object(self._target, context, state.snapshot, namespace=self._namespace)
-        self._ref = ref_of(obj)
-        splits_traffic = self._ref.group_kind in _ROLLOUT_KINDS
+    def start(self, obj: Raw, state: EffectiveState) -> None:
+        """Evaluate the condition for the first time. Raises CommandError."""
+        splits_traffic = self.ref.group_kind in _ROLLOUT_KINDS
         if self._is_default and splits_traffic:
             self._condition = wait_conditions.CURRENT_SPLIT
         if self._condition.traffic and not splits_traffic:
             raise CommandError.of(
-                f"{self._ref} has no rollout", "name an InferenceService or a Knative Service"
+                f"{self.ref} has no rollout", "name an InferenceService or a Knative Service"
             )
         self._evaluate(obj, replace(state, simulation=None))
-        return failed
 
-    def watch(self, base: options.BaselineFlags, seconds: float) -> None:
-        """Watch the cluster until the wait is done or times out."""
-        remaining = max(seconds - (time.monotonic() - self._started_at), 0.1)
-        cluster_watch.watch(
-            self._ref,
-            self._context,
-            base,
-            self._printer,
-            self._handle_update,
-            seconds=remaining,
-            recheck_seconds=LASTING_SECONDS,
-        )
-
-    def _handle_update(self, snapshot: Snapshot) -> bool:
-        """Evaluate a new snapshot. Return whether the wait is done."""
-        obj = snapshot.get(self._ref)
+    def update(self, snapshot: Snapshot) -> None:
+        """Evaluate a new snapshot."""
+        obj = snapshot.get(self.ref)
         if obj is None:
-            self._status = WaitStatus.failed(inspector.RootCause(self._ref, "", "it was deleted"))
+            self._status = WaitStatus.failed(inspector.RootCause(self.ref, "", "it was deleted"))
         else:
             self._evaluate(obj, EffectiveState(snapshot, ()))
-        return self.is_done
 
     def _evaluate(self, obj: Raw, state: EffectiveState) -> None:
-        context = self._context
+        context = self.context
         description = command_state.describe(obj, state, context)
         if wait_conditions.is_unsupported(description, self._condition):
             owner = description.owners[-1].ref if description.owners else None
-            raise _build_no_readiness_error(self._ref, owner)
+            raise _build_no_readiness_error(self.ref, owner)
         self._status = wait_conditions.evaluate(description, self._condition, context.settings)
         if self._condition.traffic and description.rollout and description.rollout.model:
             self._follow(description.rollout)
@@ -222,12 +274,12 @@ class _Waiter:
     def report_result(self) -> int:
         """Print the result and return the exit code."""
         if self._status.met:
-            self._printer.print_lines([f"{kind_names.format_name(self._ref)} condition met"])
+            self._printer.print_lines([f"{kind_names.format_name(self.ref)} condition met"])
             return exit_status.OK
         cause = self._status.cause
-        detail = cause and cause.format_for(self._ref)
-        message = f"{self._ref} {self._describe_failure()}: {detail or 'no reason reported'}"
-        describe = f"see ingressctl describe {kind_names.format_arguments(self._ref)}"
+        detail = cause and cause.format_for(self.ref)
+        message = f"{self.ref} {self._describe_failure()}: {detail or 'no reason reported'}"
+        describe = f"see ingressctl describe {kind_names.format_arguments(self.ref)}"
         remedy = cause.help if cause and cause.help else describe
         self._printer.print_error(Problem(message, remedy))
         return exit_status.NOT_READY
@@ -241,7 +293,7 @@ class _Waiter:
         if self._status.is_terminal:
             verb = "be" if self._condition.traffic == "final" else "become"
             return f"will not {verb} {expected}"
-        if not self._context.on_cluster or self._context.overlay.inputs:
+        if not self.context.on_cluster or self.context.overlay.inputs:
             return f"is not {expected}"
         return f"is not {expected} after {time.monotonic() - self._started_at:.0f}s"
 

@@ -38,6 +38,7 @@ from ingressctl.cli.inputs import (
     model_config_maps,
     platforms,
     project_lookup,
+    project_platform,
     release_selection,
     tls_secrets,
 )
@@ -152,6 +153,8 @@ def build(
     )
     input_flags = project_lookup.fill_inputs(input_flags, project)
     flags = (input_flags, reconcile_flags, provider_flags, base)
+    is_excerpt = as_written and bool(input_flags.filename) and not input_flags.recursive
+    has_project = base.against == "none" and project_lookup.has_file(directory)
     contexts = build_each(
         *flags,
         printer,
@@ -164,6 +167,9 @@ def build(
         use_all=False,
         compares=False,
         command=command,
+        platform=project_platform.read(input_flags, directory, printer)
+        if is_excerpt and has_project
+        else None,
     )
     with closing(contexts):
         return next(contexts)
@@ -191,13 +197,15 @@ def build_each(
     on_unchanged: Callable[[str], None] | None = None,
     compares: bool = True,
     command: str = "",
+    platform: LoadedManifests | None = None,
 ) -> Generator[CommandContext]:
     """Yield a context like that of `build` for each environment, or each release of a cluster.
 
     With `may_skip`, yield none if the change from a commit cannot affect routing. The set-up line
     of a context is printed when the caller has finished with it, so that it can add to it.
     `compares` means that the command reports the change, and not only the state after it. If there
-    are several environments, `on_unchanged` is called for those that need no context.
+    are several environments, `on_unchanged` is called for those that need no context. `platform`
+    has the settings and controllers of the project around the input.
     """
     from_flags = controller_setup.read_flags(reconcile_flags, provider_flags)
     from_flags = replace(from_flags, source=command or from_flags.source)
@@ -239,9 +247,8 @@ def build_each(
     try:
         for name in names:
             loader = _Loader(input_flags, base, printer, setup, setup.settings)
-            loader.read(
-                files.select(name, with_notices=name == names[0]), with_descendants=with_descendants
-            )
+            selected = files.select(name, with_notices=name == names[0])
+            loader.read(project_platform.add(selected, platform), with_descendants=with_descendants)
             parts = loader.split_by_release(use_all=use_all)
             for part in parts:
                 unresolved = copy.copy(part)

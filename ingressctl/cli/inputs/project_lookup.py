@@ -37,7 +37,7 @@ def find_directory(inputs: options.InputFlags, against: str) -> str:
         for folder in candidates:
             if _find_entry(commit, folder):
                 return folder
-    return next(filter(_has_file, candidates), top)
+    return next(filter(has_file, candidates), top)
 
 
 def _is_copy_of_project(first_input: str, against: str) -> bool:
@@ -49,7 +49,7 @@ def _is_copy_of_project(first_input: str, against: str) -> bool:
     """
     if first_input == "." or not os.path.isdir(first_input):
         return False
-    return os.path.isdir(against) and _has_file(against)
+    return os.path.isdir(against) and has_file(against)
 
 
 def is_committed(directory: str, ref: str) -> bool:
@@ -118,7 +118,7 @@ def report_unused(inputs: options.InputFlags, directory: str, printer: Printer) 
             children[:] = (child for child in children if child != ".git")
             if NAME in names:
                 folders.add(folder)
-    for folder in sorted(filter(_has_file, folders - {directory})):
+    for folder in sorted(filter(has_file, folders - {directory})):
         printer.info(
             f"notice: {os.path.relpath(os.path.join(folder, NAME))} is not used; the project "
             "file is the one nearest to the first input, and in the baseline if that is a commit"
@@ -131,7 +131,8 @@ def _list_folders(path: str, top: str) -> list[str]:
     return [str(start), *(str(item) for item in start.parents if item.is_relative_to(top))]
 
 
-def _has_file(folder: str) -> bool:
+def has_file(folder: str) -> bool:
+    """Return whether a folder has a project file."""
     return os.path.isfile(os.path.join(folder, NAME))
 
 

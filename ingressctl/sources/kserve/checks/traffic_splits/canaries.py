@@ -6,12 +6,14 @@ change, so changes to the split are reported as findings.
 
 from collections.abc import Iterable, Iterator
 
+from ingressctl.api.admission.scaling import CLASS_ANNOTATION
 from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.kserve import rollouts
 from ingressctl.api.kserve.inferenceservices import (
     TAG_ANNOTATION,
     InferenceService,
     is_tag_routing_requested,
+    parse_lenient,
 )
 from ingressctl.api.kserve.pins import route_pins
 from ingressctl.api.refs import Raw, Ref, uid_of
@@ -20,10 +22,12 @@ from ingressctl.api.traffic import FULL_PERCENT
 from ingressctl.core.controllers import remedies
 from ingressctl.core.kinds import KNATIVE_ROUTE, KNATIVE_SERVICE
 from ingressctl.core.results.outcome import Finding
+from ingressctl.core.snapshot import Reader
 from ingressctl.core.status import conditions
 from ingressctl.finding_codes import codes
 from ingressctl.sources.kserve.checks.context import KServeContext
 from ingressctl.sources.kserve.inferenceservice.status import ignored_canaries, saved_revisions
+from ingressctl.sources.kserve.inferenceservice.workloads import canaries
 
 
 def check(context: KServeContext) -> Iterator[Finding]:
@@ -31,6 +35,10 @@ def check(context: KServeContext) -> Iterator[Finding]:
     for service in context.services:
         if context.get_mode(service) == "Standard":
             yield from _check_standard_mode(service, context)
+            written = parse_lenient(
+                context.base.get(service.ref) or service.raw
+            )  # even if rejected
+            yield from _check_fixed_sizes(written or service, context.reader)
         elif context.get_mode(service) == "Knative":
             if service.canaries:
                 remedy = remedies.offer(
@@ -68,6 +76,34 @@ def _check_standard_mode(service: InferenceService, context: KServeContext) -> I
         )
     elif has_tags and not context.settings.is_enabled(Switch.TAG_ROUTING):
         yield Finding.of(codes.TAG_ROUTING_IGNORED, service.ref, annotation=TAG_ANNOTATION)
+
+
+def _check_fixed_sizes(service: InferenceService, reader: Reader) -> Iterator[Finding]:
+    """Report a canary that lacks a whole pod for its share of the service's largest size.
+
+    A rollout plan has its own check, and holds a share back until the pods can carry it.
+    """
+    has_plan = rollouts.PLAN_ANNOTATION in service.annotations
+    is_external = service.annotations.get(CLASS_ANNOTATION) == "external"
+    if has_plan or is_external or canaries.is_sized(service, reader):
+        return
+    minimum, maximum = canaries.read_bounds(service)
+    for index, canary in enumerate(service.canaries):
+        pods = max(canaries.compute_canary_replicas(canary, service, reader=reader), 1)
+        needed = maximum * canary.trafficPercent // FULL_PERCENT
+        if pods < needed:
+            yield Finding.of(
+                codes.CANARY_TOO_SMALL,
+                service.ref,
+                path=f"spec.canary[{index}].trafficPercent",
+                canary=str(canary.predictor.name),
+                pods=f"{pods} pod{'s' * (pods > 1)}",
+                share=canary.trafficPercent,
+                needed=needed,
+                maximum=maximum,
+                total=min(minimum + needed, maximum),
+                safe=FULL_PERCENT * (canary.predictor.minReplicas or 1) // maximum,
+            )
 
 
 def _check_percentages(service: InferenceService, context: KServeContext) -> Iterator[Finding]:

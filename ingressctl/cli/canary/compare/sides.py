@@ -128,10 +128,11 @@ def _select_split(target: Target, state: Description, component: str) -> tuple[T
     if component not in found:
         ways = "change the model with canaryTrafficPercent: 0"
         if any(share.role for split in state.splits for share in split.shares):  # Standard mode
-            ways = remedies.offer(target.context.settings.controller, *remedies.WAYS_TO_CANARY)
+            controller = target.context.settings.controller
+            ways = remedies.offer(controller, *remedies.WAYS_TO_CANARY, otherwise="upgrade KServe")
         raise CommandError.of(
             f"{target.ref} has no canary to compare with",
-            f"add one at 0%: {ways or 'use spec.canary'}",
+            f"add one at 0%: {ways}",
         )
     return found[component], component
 

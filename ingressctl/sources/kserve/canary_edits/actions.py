@@ -69,7 +69,7 @@ def _edit(obj: Raw, request: Request, service: InferenceService, reader: Reader)
     if mode != "Knative":
         raise CanaryError(
             f"there is no canary: spec.canary is empty and the mode is {mode or 'unset'}",
-            remedy,
+            remedies.offer(controller, remedies.USE_CANARY, otherwise=remedy),
         )
     return knative_mode.apply(obj, service, request, reader)
 

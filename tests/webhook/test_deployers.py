@@ -1,11 +1,14 @@
 """The webhook admits a deployer's risky edit, and records that where the team can see it."""
 
+import json
+
 import pytest
 
 from ingressctl.api import deployers
+from ingressctl.cluster.webhook import messages
 from ingressctl.core.settings import Settings
 from tests.apiserver import builders, replica
-from tests.webhook.harness import running_webhooks
+from tests.webhook.harness import build_review, running_webhooks
 
 MODE = {"serving.kserve.io/deploymentMode": "Standard"}
 
@@ -27,6 +30,21 @@ MODE = {"serving.kserve.io/deploymentMode": "Standard"}
 )
 def test_a_deployer_is_known_by_its_field_manager_or_its_account(manager, user, is_deployer):
     assert deployers.is_deployer(manager, user) == is_deployer
+
+
+@pytest.mark.parametrize(
+    ("writer", "is_deployer"),
+    [("argocd-application-controller", True), ("OpenAPI-Generator", False)],
+)
+def test_a_replacement_under_any_account_is_known_by_the_entry_that_it_stamps(writer, is_deployer):
+    stored = {"argocd-application-controller": "2027-01-01T10:00:00Z"}
+    old, obj = build_named("first"), build_named("blue")
+    for version, times in ((old, stored), (obj, stored | {writer: "2027-01-02T10:00:00Z"})):
+        entries = [{"manager": name, "time": time} for name, time in times.items()]
+        version["metadata"]["managedFields"] = entries
+    review = build_review(obj, old, userInfo={"username": "system:serviceaccount:team-a:tenant"})
+    _, request = messages.decode_request(json.dumps(review).encode())
+    assert request.is_deployer == is_deployer
 
 
 def build_named(name):

@@ -103,12 +103,13 @@ def decode_request(body: bytes) -> tuple[str, AdmissionRequest | None]:
     if request.operation == "UPDATE":
         old = _complete_object(request.old_object, "oldObject", request.namespace)
     user, options = request.user_info.username, request.options or _Options()
+    field_manager = options.field_manager or deployers.infer_field_manager(obj, old)
     return request.uid, AdmissionRequest(
         obj,
         old,
         bool(request.dry_run),
         user,
-        is_deployer=deployers.is_deployer(options.field_manager, user),
+        is_deployer=deployers.is_deployer(field_manager, user),
         is_strict=options.field_validation == "Strict",
     )
 

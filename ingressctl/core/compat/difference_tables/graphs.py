@@ -199,7 +199,7 @@ DIFFERENCES = (
         (Switch.GRAPH_VALIDATE_URLS, "F65"),
         "An invalid step URL, or a service name without a URL, is accepted and returns 500.",
         "Step URLs must be http or https with a host. The router does not start with an "
-        "unresolved service name.",
+        "unresolved service name. An edit waits until a new URL in its namespace can answer.",
         "Such steps can never be called.",
     ),
     Difference(

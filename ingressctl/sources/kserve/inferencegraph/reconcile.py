@@ -15,6 +15,7 @@ from ingressctl.api.refs import Raw
 from ingressctl.api.schemas import statuses
 from ingressctl.api.switches import Switch
 from ingressctl.core import findings, naming
+from ingressctl.core.access import policy
 from ingressctl.core.kinds import KNATIVE_SERVICE
 from ingressctl.core.model import Route
 from ingressctl.core.results.outcome import (
@@ -45,6 +46,7 @@ from ingressctl.sources.kserve.inferencegraph import (
     compat_status,
     knative_workload,
     kserve_router,
+    new_steps,
     privacy,
     route_builder,
     route_phase,
@@ -126,8 +128,9 @@ def _reconcile_running(scope: GraphScope, guard_tags: Callable[[], TagGuard]) ->
     if violations and limits.find_violation(graph.raw):
         return _reconcile_blocked(scope, violations, ())
     resolved = targets.resolve(graph.ref, graph.spec, reader)
-    if violations or resolved.problems:
-        return _reconcile_blocked(scope, violations, resolved.problems)
+    problems = (*resolved.problems, *new_steps.find_unready(scope))
+    if violations or problems:
+        return _reconcile_blocked(scope, violations, problems)
     conflict = deployment_modes.find_conflict(graph, scope.mode, scope.config, reader)
     if conflict:
         raise configmaps.ConfigError(conflict)
@@ -265,6 +268,16 @@ def _reconcile_blocked(
     route_result = GraphRoutingResult(
         ConditionState("Unknown", "RouterNotReady", "the route is left unchanged")
     )
+    if router.ready and not violations and policy.requires_credentials(scope.graph.raw):
+        # The same edit may have added the keys, and a route that lacks them would be closed.
+        route_result = _reconcile_route(scope, router)
+        kept = replace(
+            kept,
+            routes=route_result.routes,
+            provider=route_result.provider,
+            requeue_after=route_result.requeue_after,
+            gateway_wait=route_result.gateway_wait,
+        )
     found = PhaseResults(
         validation.build_valid_condition(violations),
         status.build_resolved_condition(problems),

@@ -84,6 +84,13 @@ def keep_promoted(scope: ServiceScope, result: ComponentsResult, work: Workload)
             result.serving += (service.canary_name(canary),)
 
 
+def keep_called(scope: ServiceScope, result: ComponentsResult, now: datetime) -> None:
+    """Keep the held canaries that a graph or a transformer still calls at their own Services."""
+    held = held_canaries.map_held(scope.reader.get(scope.service.ref) or {})
+    names = set(map(scope.service.build_predictor_name, held))
+    result.serving += tuple(sorted(used_backends.list_called_canaries(scope, names, now)))
+
+
 def _runs_model(stored: Raw, desired: Raw) -> bool:
     templates = (get_mapping(obj, "spec", "template") for obj in (stored, desired))
     return bool(stored) and promotions.runs_model(*templates)

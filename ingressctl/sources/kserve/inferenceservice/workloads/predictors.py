@@ -57,6 +57,7 @@ def add(scope: ServiceScope, result: ComponentsResult, now: datetime) -> None:
     _keep_former_predictor(scope, result, now)
     if kserve_backends.is_enabled(scope):
         held_handover.keep_promoted(scope, result, work)
+        held_handover.keep_called(scope, result, now)
 
 
 def list_ready_canaries(scope: ServiceScope, unbuilt: Container[str] = ()) -> tuple[Canary, ...]:

@@ -83,6 +83,18 @@ def list_used(scope: ServiceScope, stale: Iterable[Raw], now: datetime) -> set[s
     return {tag_owners.get(name, name) for name in used}
 
 
+def list_called_canaries(scope: ServiceScope, names: set[str], now: datetime) -> set[str]:
+    """Return those of the canaries' Services that a caller names, or may just have stopped naming.
+
+    KServe takes a held canary's pods from the predictor's, so only a recent update counts.
+    """
+    used: set[str] = set()
+    for caller in _list_running_callers(scope, names, now) if names else ():
+        is_moving = caller.is_updating and _is_recent(caller, scope.reader, now)
+        used |= names if is_moving else caller.services
+    return used & names
+
+
 def keep_called_tags(scope: ServiceScope, child: Child, now: datetime) -> Child:
     """Return a desired Knative Service with the removed tags whose hosts a caller still needs."""
     stored = scope.reader.get(child.ref) if child.ref.group_kind == KNATIVE_SERVICE else None

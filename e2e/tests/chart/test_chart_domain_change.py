@@ -85,6 +85,8 @@ def test_a_reinstall_forgets_the_domain_of_the_uninstalled_release(shell):
     assert install("old.example") == {"old.example"}
     shell.run("""
         kubectl patch configmap config-domain -n knative-serving -p '{"data": {"own.example": ""}}'
+        kubectl patch configmap config-domain -n knative-serving --field-manager=helm \\
+            -p '{"data": {"written-by-helm-3.example": ""}}'
         helm uninstall ingressctl -n again --no-hooks
     """)
     assert install("new.example") == {"new.example", "own.example"}

@@ -34,9 +34,13 @@ metadata:
     helm.sh/resource-policy: keep
     argocd.argoproj.io/sync-options: Prune=false,Delete=false
     kustomize.toolkit.fluxcd.io/prune: disabled
-{{- /* Helm adopts what an uninstalled release left, and would keep keys such as its domain. */}}
+{{- /*
+Helm 3 adopts what an uninstalled release left, and would keep keys such as its domain. Helm 4
+removes them by itself, and would store a null as an empty value.
+*/}}
+{{- $keepsKeys := and $.Release.IsInstall (hasPrefix "v3" $.Capabilities.HelmVersion.Version) }}
 {{- $leftovers := list }}
-{{- range $.Release.IsInstall | ternary (dig "metadata" "managedFields" list $stored) list }}
+{{- range $keepsKeys | ternary (dig "metadata" "managedFields" list $stored) list }}
 {{- range $field, $_ := eq .manager "helm" | ternary (dig "fieldsV1" "f:data" dict .) dict }}
 {{- $key := trimPrefix "f:" $field }}
 {{- if not (or (eq $field ".") (hasKey $data $key)) }}{{ $leftovers = append $leftovers $key }}{{ end }}

@@ -139,11 +139,8 @@ class Tracer:
             own, hop = component_calls.find(leaf.service, self.tables.reader), leaf.hops[-1]
             steps = graph_resolver.list_canary_calls(leaf.service, hop.headers, self.tables.reader)
             for call, path in ((own, hop.path),) if own else steps:
-                tag = hop.headers.get(call.tag_header)
-                request = component_calls.build_request(call, path, self.topology)
-                requests.setdefault(
-                    call, replace(request, headers={call.tag_header: tag}) if tag else request
-                )
+                request = component_calls.build_request(call, path, self.topology, hop.headers)
+                requests.setdefault(call, request)
         return tuple(
             CallTrace(call, self._trace_call(call, item)) for call, item in requests.items()
         )

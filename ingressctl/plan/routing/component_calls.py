@@ -4,6 +4,7 @@ No route describes that call. The component makes a new request to its `--predic
 the client's headers, unless a transformer declares that it forwards the tag header.
 """
 
+from collections.abc import Mapping
 from contextlib import suppress
 
 from ingressctl.api import calls
@@ -80,9 +81,15 @@ def _get_default_host(service: InferenceService, component: str, reader: Reader)
     return f"{name}.{service.namespace}"
 
 
-def build_request(call: Call, path: str, topology: GatewayTopology) -> Request:
-    """Return the call as it arrives at the gateway that its host resolves to, or at the mesh."""
-    request = Request("POST", call.host, path)
+def build_request(
+    call: Call, path: str, topology: GatewayTopology, received: Mapping[str, str] | None = None
+) -> Request:
+    """Return the call as it arrives at the gateway that its host resolves to, or at the mesh.
+
+    `received` has the headers of the request that the component got.
+    """
+    tag = received and received.get(call.tag_header)
+    request = Request("POST", call.host, path, {call.tag_header: tag} if tag else {})
     name, colon, port = call.host.partition(":")
     resolved = name if "." in name else f"{name}.{call.service.namespace}"
     ref = cluster_dns.parse_service_host(resolved, topology.reader.settings.cluster_domain)

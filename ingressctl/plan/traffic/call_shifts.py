@@ -3,7 +3,8 @@
 The routes of those URLs stay the same, although another model now answers their requests.
 """
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Mapping
+from functools import cache
 from typing import NamedTuple
 
 from ingressctl.api.records import replace
@@ -27,36 +28,39 @@ class CallShifts:
 
     def __init__(self, before: RoutingState, after: RoutingState) -> None:
         self._before, self._after = before, after
-        self._found: dict[Target, CallShift | None] = {}
+        self._may_shift = cache(self._has_shift)
 
     def has_any(self, backends: Iterable[WeightedBackend]) -> bool:
-        """Return whether the calls of one of the backends end elsewhere after the change."""
-        return any(self._find(backend.target) for backend in backends)
+        """Return whether the calls of one of the backends may end elsewhere after the change."""
+        return any(self._may_shift(backend.target) for backend in backends)
 
     def follow(self, old: Destination, new: Destination) -> CallShift | None:
         """Return both destinations with predictors in place of their callers, if those shift."""
-        shifts = (self._find(backend.target) for _, backend in new.targets)
-        shift = next(filter(None, shifts), None)
-        if shift is None or old.match != new.match:
+        callers = (item.target for _, item in new.targets if self._may_shift(item.target))
+        caller = next((item for item in callers if self._is_shifted(item, new.headers)), None)
+        call = component_calls.find(caller, self._after.reader) if caller else None
+        if call is None or old.match != new.match:
             return None
         old, new = _extend(old, self._before), _extend(new, self._after)
-        return CallShift(shift.component, old, new) if old.backends != new.backends else None
+        return CallShift(call.component, old, new) if old.backends != new.backends else None
 
-    def _find(self, backend: Target) -> CallShift | None:
-        if backend not in self._found:
-            self._found[backend] = None
-            if call := component_calls.find(backend, self._after.reader):
-                old, new = _resolve(backend, self._before), _resolve(backend, self._after)
-                if old and new and old.backends != new.backends:
-                    self._found[backend] = CallShift(call.component, old, new)
-        return self._found[backend]
+    def _has_shift(self, backend: Target) -> bool:
+        """Return whether a backend's untagged calls shift, or it forwards tags that may do so."""
+        call = component_calls.find(backend, self._after.reader)
+        return call is not None and (bool(call.tag_header) or self._is_shifted(backend, {}))
+
+    def _is_shifted(self, backend: Target, headers: Mapping[str, str]) -> bool:
+        old, new = (_resolve(backend, headers, state) for state in (self._before, self._after))
+        return bool(old and new and old.backends != new.backends)
 
 
-def _resolve(backend: Target, state: RoutingState) -> Destination | None:
+def _resolve(
+    backend: Target, headers: Mapping[str, str], state: RoutingState
+) -> Destination | None:
     """Return where a backend's call ends, or None if it makes none or that is unknown."""
     if (call := component_calls.find(backend, state.reader)) is None:
         return None
-    request = component_calls.build_request(call, "/", state.topology)
+    request = component_calls.build_request(call, "/", state.topology, headers)
     is_direct = request.entry == MESH and not call.may_use_mesh
     return state.resolve(request, provider=cluster_dns.PROVIDER if is_direct else "")
 
@@ -68,7 +72,7 @@ def _extend(destination: Destination, state: RoutingState) -> Destination:
     targets: dict[str, WeightedBackend] = {}
     services = destination.services
     for name, share in destination.backends:
-        called = _resolve(own[name].target, state) if name in own else None
+        called = _resolve(own[name].target, destination.headers, state) if name in own else None
         for final, percent in called.backends if called else ((name, 100),):
             shares[final] = round(shares.get(final, 0) + share * percent / 100, 4)
         targets.update(called.targets if called else own)

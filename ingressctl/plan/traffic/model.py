@@ -1,5 +1,6 @@
 """The entries of a traffic report."""
 
+from collections.abc import Mapping
 from typing import Literal
 
 from ingressctl.api.refs import Ref
@@ -57,6 +58,8 @@ class Destination(Value, frozen=True):
     """Set if Istio and Gateway API each have a Gateway named `gateway`, as with the chart."""
     routed: Destination | None = None
     """If the backends are those that a component calls, the destination of the routes alone."""
+    headers: Mapping[str, str] = {}
+    """The headers that the backends receive."""
 
     @property
     def is_closed(self) -> bool:

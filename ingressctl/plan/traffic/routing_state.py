@@ -1,7 +1,7 @@
 """Sum up where requests end, given all route tables of one snapshot."""
 
 import math
-from collections.abc import Container, Iterable, Iterator
+from collections.abc import Container, Iterable, Iterator, Mapping
 from contextlib import suppress
 from dataclasses import dataclass, field
 from functools import cache, lru_cache, partial
@@ -38,6 +38,7 @@ class _Trace:
     mirrors: dict[str, float] = field(default_factory=dict)
     services: list[Ref] = field(default_factory=list)
     paths: set[str] = field(default_factory=set)
+    headers: Mapping[str, str] = field(default_factory=dict)
     timeout: float | None = None
     is_answered: bool = False
     error_percent: float = 0
@@ -62,6 +63,7 @@ class _Trace:
             self.add(name, share, is_answered=True)
             self.targets[name] = edge.split
             self.paths.add(edge.sent.path)
+            self.headers = edge.sent.headers
             self.services += iter_services((edge.split,))
 
 
@@ -209,6 +211,7 @@ class RoutingState:
             guard=self.find_guard(request, hop.rule),
             targets=tuple(trace.targets.items()),
             provider=provider,
+            headers=trace.headers,
         )
 
     def find_guard(self, request: Request, rule: TableRule) -> Ref | None:

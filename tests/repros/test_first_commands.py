@@ -43,7 +43,7 @@ CASES = [
     (RETRIES, {"attempts: 0": "{}", "name: istio,": "name: istio-1-27,"}, POST, "00001", "IC3311"),
     (RETRIES, {"attempts: 0": "[unclosed"}, POST, "up to 2 times", "unexpected"),
     (RETRIES, {"istio-system": "ml"}, POST, "up to 2 times", "unexpected"),
-    (KNATIVE, CANARY, "render", "spec.traffic of the Knative Service", "no route"),
+    (KNATIVE, CANARY, "render", "applied by Knative's own route", "no route"),
     (KNATIVE, STOPPED, "render", "serving.kserve.io/stop stops it", "kind:"),
     (KNATIVE, {}, "render --assume observed", "--assume ready", "kind:"),
     (KNATIVE, {}, f"{SET}.disableIstioVirtualHost=true", "leaves the routes to Knative", "kind:"),

@@ -53,8 +53,9 @@ def command(
     If the InferenceService is not in the cluster yet, its objects have no owner reference.
     Applied manually, they are not garbage collected or adopted by the controller (IC5101).
 
-    Exits with 1 if a finding reaches the --fail-on level or the providers differ. Exits with 2,
-    printing no objects, if an object is rejected or fails to reconcile.
+    Exits with 1 if a finding reaches the --fail-on level, a service lacks the route that it needs,
+    or the providers differ. Exits with 2, printing no objects, if an object is rejected or fails to
+    reconcile.
 
     Examples:
       ingressctl render -f model.yaml
@@ -88,10 +89,11 @@ def _render(
     )
     diagnostics.report_errors(result.errors, findings, context, printer)
     failed = result.has_failed or ignored_settings.has_failure(findings)
+    reader = context.read(result.snapshot)
     if failed:
         printer.warn("warning: no objects are printed because some could not be generated")
     elif not result.objects:
-        reasons = list(render_notes.explain_missing_routes(result, context.read(result.snapshot)))
+        reasons = list(render_notes.explain_missing_routes(result, reader))
         for reason in reasons or ["it has no service or graph that gets a route"]:
             printer.warn(f"warning: the input generates no objects: {reason}")
     else:
@@ -101,7 +103,10 @@ def _render(
             printer.warn("warning: do not apply the objects that KServe itself creates")
         printable = _drop_secrets(result.objects, printer)
         printer.print_objects([_drop_unresolved_owners(obj) for obj in printable], output_format)
-    diagnostics.exit_command(failed=failed, findings=findings, exit_flags=exit_flags)
+    lacks_route = render_notes.lacks_needed_route(result, reader)
+    diagnostics.exit_command(
+        failed=failed, has_changes=lacks_route, findings=findings, exit_flags=exit_flags
+    )
 
 
 def _list_notes(result: RenderResult, context: CommandContext) -> Iterator[str]:

@@ -23,26 +23,30 @@ _NEEDS_NO_OBJECT = "the built-in gateway needs no object; --provider envoy print
 def explain_missing_routes(result: RenderResult, reader: Reader) -> Iterator[str]:
     """Yield each reason for which InferenceServices get no routing object, with their names."""
     by_reason: dict[str, list[Ref]] = {}
-    for step in _list_services(result):
-        if "routes" not in reader.settings.write or not step.output.objects:
-            reason = _NEEDS_NO_OBJECT if is_served_by_xds(step) else _find_reason(step, reader)
-            by_reason.setdefault(reason, []).append(step.ref)
+    for step in _list_unrouted(result, reader):
+        reason = _find_exemption(step, reader) or _find_obstacle(step, reader)
+        by_reason.setdefault(reason, []).append(step.ref)
     for reason, refs in by_reason.items():
         yield f"no route for {format_list(refs, _MAX_NAMES)}, because {reason}"
 
 
+def lacks_needed_route(result: RenderResult, reader: Reader) -> bool:
+    """Return whether an InferenceService gets no route, although nothing asks for that."""
+    return not all(_find_exemption(step, reader) for step in _list_unrouted(result, reader))
+
+
 def locate_splits(result: RenderResult) -> Iterator[str]:
-    """Yield a note if a canary's weights are in the routes that Knative generates."""
-    canaries = [
-        step.ref
+    """Yield a note with the canaries' shares that are in the routes which Knative generates."""
+    shares = [
+        f"{obj['spec'][name]['canaryTrafficPercent']}% for the {name} of {step.ref}"
         for step in _list_services(result)
-        if _get_mode(step) == "Knative"
-        and any(revision_history.list_canaries(result.snapshot.get(step.ref) or {}))
+        if _get_mode(step) == "Knative" and (obj := result.snapshot.get(step.ref))
+        for name in revision_history.list_canaries(obj)
     ]
-    if canaries:
+    if shares:
         yield (
-            f"the canary weights of {format_list(canaries, _MAX_NAMES)} are in spec.traffic of the "
-            "Knative Service, behind the local gateway; ingressctl preview shows them"
+            f"canaryTrafficPercent ({format_list(shares, _MAX_NAMES)}) is applied by Knative's own "
+            "route, behind the local gateway; ingressctl preview shows the split"
         )
 
 
@@ -63,18 +67,21 @@ def _get_mode(step: ReconcileResult) -> str:
     return configmaps.LEGACY_MODES.get(mode, mode)
 
 
-def _find_reason(step: ReconcileResult, reader: Reader) -> str:
+def _list_unrouted(result: RenderResult, reader: Reader) -> list[ReconcileResult]:
+    writes_routes = "routes" in reader.settings.write
+    return [step for step in _list_services(result) if not (writes_routes and step.output.objects)]
+
+
+def _find_exemption(step: ReconcileResult, reader: Reader) -> str:
+    """Return why a service needs no routing object, or "" if it needs one."""
     service = inferenceservices.parse_lenient(reader.get(step.ref) or {})
     ingress, mode = configuration.load_ingress_or_default(reader), _get_mode(step)
+    if is_served_by_xds(step):
+        return _NEEDS_NO_OBJECT
     if "routes" not in reader.settings.write:
         return "--write omits routes"
     if service and service.stopped:
         return f"{inferenceservices.describe_stop(service.raw)} stops it"
-    if mode == "Knative" and any(map(losses.has_lost_rule, step.findings)):
-        return (
-            f"provider {step.outcome.provider} cannot route in Knative mode; "
-            f"a new service can choose {inferenceservices.MODE_ANNOTATION}: Standard"
-        )
     if mode == "Knative" and ingress.disableIstioVirtualHost:
         return "ingress.disableIstioVirtualHost leaves the routes to Knative"
     if mode == "Standard" and ingress.disableIngressCreation:
@@ -82,10 +89,18 @@ def _find_reason(step: ReconcileResult, reader: Reader) -> str:
     is_unexposed = registry.BY_KIND[step.ref.group_kind].commands.is_unexposed
     if mode == "Standard" and service and is_unexposed and is_unexposed(service.raw, reader):
         return "it is cluster-local, and in Standard mode clients call its Service directly"
-    if mode == "ModelMesh":
-        return "ModelMesh serves it"
+    return "ModelMesh serves it" if mode == "ModelMesh" else ""
+
+
+def _find_obstacle(step: ReconcileResult, reader: Reader) -> str:
+    """Return why a service does not get the route that it needs."""
+    if _get_mode(step) == "Knative" and any(map(losses.has_lost_rule, step.findings)):
+        return (
+            f"provider {step.outcome.provider} cannot route in Knative mode; "
+            f"a new service can choose {inferenceservices.MODE_ANNOTATION}: Standard"
+        )
     if found := sorted({item.code for item in step.findings if is_warning_or_error(item)}):
         return f"of {', '.join(found)}"
     if not reader.assumes_ready(step.ref):
         return "it is not ready; try --assume ready"
-    return "it needs none or cannot get one; run ingressctl check"
+    return "it cannot get one; run ingressctl check"

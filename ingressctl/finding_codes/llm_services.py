@@ -190,11 +190,12 @@ POOL_NOT_SUPPORTED = define(
     "IC8215",
     "warning",
     "gateway cannot serve an InferencePool",
-    "Gateway {gateway} cannot serve {pool}, so its requests get 500: {reason}",
+    "Gateway {gateway} cannot serve {pool}, so {effect}: {reason}",
     "{remedy}",
 )
 """Cause: A route sends requests to an InferencePool, but the implementation behind its Gateway does
-not support pools, or not as installed. The requests get 500.
+not support pools, or not as installed. The requests get 500. Envoy AI Gateway also cannot split a
+rule between a pool and another backend, which is how KServe routes a traffic group.
 
 Example: The Gateway belongs to Envoy Gateway, and Envoy AI Gateway is not installed.
 

@@ -95,6 +95,14 @@ FAILURES = {
         "IC8214 .*named v1.*picker of InferencePool lab/code",
     ),
     "Envoy Gateway": (ON_ENVOY_GATEWAY, "IC8215 .*install Envoy AI Gateway"),
+    "a split on Envoy Gateway": (
+        replace(
+            ON_ENVOY_GATEWAY,
+            with_status(m.pool(), "Accepted", "True", "Accepted"),
+            m.route("chat", m.to_pool("chat"), {"name": "chat-epp", "port": 9002}),
+        ),
+        "IC8215 .*the split does not work",
+    ),
     "Traefik": (
         replace(WORKING, m.gateway_class("traefik.io/gateway-controller")),
         "IC8215 .*Traefik",

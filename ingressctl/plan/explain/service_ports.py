@@ -23,7 +23,7 @@ def apply(explanation: Explanation, reader: Reader) -> Explanation:
     """Return a trace that fails at a closed port, or that is unknown if the Service is."""
     request = explanation.request
     port = request.port or DEFAULT_PORTS[request.scheme]
-    if port == cluster_dns.HTTP_PORT or explanation.missed or not explanation.private:
+    if explanation.missed or not explanation.private:
         return explanation
     gateway, host = _find_gateway(request, reader)
     ref = cluster_dns.parse_service_host(host, reader.settings.cluster_domain)
@@ -32,7 +32,7 @@ def apply(explanation: Explanation, reader: Reader) -> Explanation:
     if ref is None:
         return explanation
     ports = [item.get("port") for item in list_items(get_mapping(reader.get(ref), "spec"), "ports")]
-    if port in ports:
+    if port in ports or (port == cluster_dns.HTTP_PORT and not ports):
         return explanation
     if not ports:
         reason = f"the host leads to {ref}, which is not in the input and may lack port {port}"

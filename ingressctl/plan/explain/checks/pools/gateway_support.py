@@ -15,7 +15,7 @@ from ingressctl.core.snapshot import Reader
 from ingressctl.finding_codes import codes
 from ingressctl.plan.explain.checks.pools import uses
 from ingressctl.plan.explain.checks.pools.uses import PoolUse
-from ingressctl.providers.gateway_api import implementations
+from ingressctl.providers.gateway_api import implementations, route_rules
 
 _AI_GATEWAY_GROUP = "aigateway.envoyproxy.io"
 _ISTIO_FLAG = "ENABLE_GATEWAY_API_INFERENCE_EXTENSION"
@@ -25,13 +25,15 @@ _USE_SERVICE = "route to a Service; for an LLMInferenceService, remove spec.rout
 
 
 def check(use: PoolUse, reader: Reader) -> Iterator[Finding]:
-    """Report a Gateway that refuses the pool, or is likely to."""
-    if found := _find_obstacle(use, reader):
+    """Report a Gateway that refuses the pool, or is likely to, or cannot give it a share."""
+    obstacle = _find_obstacle(use, reader)
+    if found := obstacle or _find_split_obstacle(use, reader):
         yield Finding.of(
             codes.POOL_NOT_SUPPORTED,
             *uses.with_owners(reader, use.route, use.pool),
             pool=str(use.pool),
             gateway=use.entry,
+            effect="its requests get 500" if obstacle else "the split does not work",
             reason=found[0],
             remedy=found[1],
         )
@@ -63,6 +65,17 @@ def _find_obstacle(use: PoolUse, reader: Reader) -> tuple[str, str] | None:
     elif is_refused or known.name in _WITHOUT_POOLS:
         reason = "the route's status has InvalidKind" if is_refused else f"it is {known.title}"
         return reason, f"use a gateway with the inference extension enabled, or {_USE_SERVICE}"
+    return None
+
+
+def _find_split_obstacle(use: PoolUse, reader: Reader) -> tuple[str, str] | None:
+    """Return the reason and the fix if a rule has the pool and another backend."""
+    route = reader.get(use.route) or {}
+    by_rule = (set(uses.list_backends(rule, route)) for rule in route_rules.list_specs(route))
+    is_split = any(use.pool in backends and len(backends) > 1 for backends in by_rule)
+    if is_split and implementations.identify(use.entry, use.route, reader) is ENVOY_GATEWAY:
+        reason = "Envoy AI Gateway supports a pool only as the single backend of a rule"
+        return reason, f"use Istio, or for each backend of the split, {_USE_SERVICE}"
     return None
 
 

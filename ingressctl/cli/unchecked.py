@@ -22,6 +22,7 @@ from ingressctl.plan.installation import unused_providers
 from ingressctl.plan.manifests import overlay, ownership
 from ingressctl.plan.manifests.loader import Document
 from ingressctl.plan.repository.unrendered import Unrendered
+from ingressctl.plan.simulate import openshift_ai
 from ingressctl.plan.traffic.model import TrafficChange
 from ingressctl.reconcile.admission import admission_review
 from ingressctl.reconcile.pipeline import ReconcileResult
@@ -58,7 +59,7 @@ def find(
         is_unknown=partial(_has_unknown_routes, after, context),
         is_picker_rule=partial(_is_picker_rule, context),
         is_absent_field=partial(_is_absent_field, context),
-        may_be_openshift_ai=not context.settings.controller.routes.has_providers,
+        may_be_openshift_ai=openshift_ai.may_be_installed(after, context.settings),
         has_kserve=context.settings.controller.release is not None,
         failing=_list_failing(context, result, steps),
     )

@@ -39,6 +39,8 @@ def format_message(finding: Finding) -> str:
 def format_help(finding: Finding) -> str:
     """Return the suggested fix, or "" if there is none."""
     text = _FORMATTER.vformat(get_definition(finding).help, (), dict(finding.args))
+    if get_level(finding) == "info":  # it fails no check, so there is nothing to accept
+        text = text.partition("; if this is intended, ")[0]
     flag = f"--ignore {finding.code}"
     if finding.refs and text.endswith(flag):  # without an object, it would turn the check off
         text += f"={shlex.quote(str(finding.refs[0]).replace(' ', '/', 1))}"

@@ -98,7 +98,7 @@ REMOVED_COMPONENT_KEEPS_RUNNING = define(
 )
 """Cause: KServe leaves the objects of a removed transformer or explainer behind, and never updates
 them again. Their public host still leads to the model, even after the service becomes private. The
-level is `info` if no such host remains.
+level is `info` if no such host remains, or if the change reverts the service to a recent commit.
 
 Example: `spec.transformer` is removed from a Knative-mode service.
 `iris-transformer.demo.example.com` still answers.

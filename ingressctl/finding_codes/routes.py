@@ -619,10 +619,11 @@ URL_STOPS_ANSWERING = define(
 """Cause: A URL that answers before the change does not answer after it. A service or route is
 deleted, renamed or made private, its domain changes, or its backend can no longer be reached. The
 level is lowered to `info` for the tag host and tag header of a finished canary, for `prev`, and
-for a refused tag that selected no version before. So it is for the public hosts of a service that
-gets both visibility labels, or of a component that gets its own.
+for a refused tag that selected no version before. So it is for the public hosts of a service or
+a component that gets a cluster-local label.
 
-Example: The label removes the public host `iris-default.example.com`.
+Example: The label removes the public host `iris-default.example.com`. That is its purpose, so the
+finding is an info.
 
 ```diff
  apiVersion: serving.kserve.io/v1beta1

@@ -11,6 +11,7 @@ from ingressctl.finding_codes.harm import HARMLESS_WARNINGS
 from tests.cli.cli_runner import run
 from tests.cli.gate_inputs import GRAPH, OPEN_ROUTE, PRIVATE, check, service
 
+STOP = {"serving.kserve.io/stop": "true"}
 PLAN = {"ingressctl.dev/rollout": '{"steps": [{"weight": 10, "pause": "1h"}, {"weight": 100}]}'}
 
 
@@ -25,7 +26,7 @@ HARMS = {
     "leak": ("ingressctl", [service(labels=PRIVATE)], [service(labels=PRIVATE), OPEN_ROUTE]),
     "outage": ("beside", [renamed("v1", "blue")], [renamed("v2", "green")]),
     "wrong model": ("ingressctl", [service(annotations=PLAN)], [service("v2", annotations=PLAN)]),
-    "lost URL": ("ingressctl", [service()], [service(labels=PRIVATE)]),
+    "lost URL": ("ingressctl", [service()], [service(annotations=STOP)]),
 }
 
 

@@ -25,6 +25,7 @@ from tests.cli.traffic_reports import DOMAIN, service
 from tests.refused_edits import allow_edit
 
 NOW = datetime(2026, 1, 1, tzinfo=UTC)
+STOP = {"serving.kserve.io/stop": "true"}
 KSERVE_LABEL = {"networking.kserve.io/visibility": "cluster-local"}
 KNATIVE_LABEL = {"networking.knative.dev/visibility": "cluster-local"}
 TAGS = {"serving.kserve.io/enable-tag-routing": "true"}
@@ -313,9 +314,9 @@ def test_the_end_of_a_tag_passes_check(tmp_path, end, env, setup, provider):
 
 @pytest.mark.parametrize("provider", ["istio", "gateway_api", "envoy"])
 @pytest.mark.parametrize("mode", ["Standard", "Knative"])
-@pytest.mark.parametrize(("labels", "code"), [({}, 0), (KSERVE_LABEL, 1)], ids=["", "and private"])
-def test_enabling_tag_routing_passes_check(tmp_path, mode, provider, labels, code):
-    for name, obj in (("old", service()), ("new", builders.annotate(service(labels=labels), TAGS))):
+@pytest.mark.parametrize(("more", "code"), [({}, 0), (STOP, 1)], ids=["", "and stopped"])
+def test_enabling_tag_routing_passes_check(tmp_path, mode, provider, more, code):
+    for name, obj in (("old", service()), ("new", builders.annotate(service(), TAGS | more))):
         objects = [*build_configuration("ingressctl", mode), obj]
         (tmp_path / f"{name}.yaml").write_text(yaml.safe_dump_all(objects))
     files = ("-f", tmp_path / "new.yaml", "--against", tmp_path / "old.yaml")
@@ -333,8 +334,8 @@ def test_the_host_of_the_stable_tag_counts_as_no_share(tmp_path, provider):
 
 
 def test_the_end_of_a_tag_excuses_no_other_lost_url(tmp_path):
-    private = service(uri="gs://m/2", labels=KSERVE_LABEL)
-    result = check_edit(tmp_path, "ingressctl", "Standard", "istio", with_canary(10), private)
+    stopped = builders.annotate(service(uri="gs://m/2"), STOP)
+    result = check_edit(tmp_path, "ingressctl", "Standard", "istio", with_canary(10), stopped)
     assert (result.code, "warning [IC3501]" in result.out) == (1, True)
 
 

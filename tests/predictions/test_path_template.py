@@ -79,3 +79,10 @@ def test_0_22_spares_the_route_of_another_controller(predict, release, is_contro
 def test_a_stored_path_route_reveals_the_release():
     objects = simulate("0.22", PATHS, stored(service())).values()
     assert kserve_release.infer(Snapshot.of(objects)).version == "0.22"
+
+
+def test_paths_that_cannot_work_fail_the_setting_but_not_each_new_service(predict):
+    first = predict("0.21", [PATHS, name("elm")], "check")
+    assert "caused by IC4302" in first
+    added = predict("0.21", [PATHS, name("elm"), name("oak")], "check", base=[PATHS, name("elm")])
+    assert "info [IC4302]" in added

@@ -14,6 +14,9 @@ from ingressctl.plan.checks.finding_report import Comparison
 from ingressctl.plan.coverage import screening
 from ingressctl.plan.coverage.relations import RelatedObjects
 
+_OF_EVERY_SERVICE = (codes.DOMAIN_IS_CLUSTER_LOCAL, codes.PATH_PREFIX_FORWARDED)
+"""A setting causes these, so a cluster whose services already have one may get another service."""
+
 
 def adjust(
     comparison: Comparison, context: CommandContext, standing: Collection[str]
@@ -50,8 +53,7 @@ def _lower_if_expected(
     """Return the finding, at level info if it does not show any harm."""
     if (finding.refs and finding.refs[0] in assumed) or assumed_mode.is_cause_of(finding, context):
         return finding.lower_if(True)
-    # A cluster whose domain already keeps its services private may get one more of them.
-    if finding.code != codes.DOMAIN_IS_CLUSTER_LOCAL or context.overlay.base.get(finding.refs[0]):
+    if finding.code not in _OF_EVERY_SERVICE or context.overlay.base.get(finding.refs[0]):
         return finding
     return finding.lower_if(any(item.code == finding.code for item in comparison.unchanged))
 

@@ -29,9 +29,19 @@ def has_knative_local_label(obj: Raw) -> bool:
     return labels_of(obj).get(KNATIVE_VISIBILITY) == CLUSTER_LOCAL
 
 
-def has_both_local_labels(obj: Raw) -> bool:
-    """Return whether an object asks for privacy of every controller, in either deployment mode."""
-    return has_knative_local_label(obj) and labels_of(obj).get(KSERVE_VISIBILITY) == CLUSTER_LOCAL
+def asks_to_close(old: Raw, new: Raw) -> bool:
+    """Return whether an object gains a cluster-local label, or has both of them.
+
+    A single label that it already had may be one that its controller ignores.
+    """
+    before, after = (
+        [
+            labels_of(obj).get(key) == CLUSTER_LOCAL
+            for key in (KNATIVE_VISIBILITY, KSERVE_VISIBILITY)
+        ]
+        for obj in (old, new)
+    )
+    return all(after) or (any(after) and after != before and not all(before))
 
 
 def is_marked_private(obj: Raw) -> bool:

@@ -238,8 +238,10 @@ def _get_identity(finding: Finding) -> Finding:
     """Return a finding without its location and remedy, for comparing two states.
 
     A problem stays the same if it moves to another line, or an upgrade changes its remedy.
-    The open hosts of a partly protected service are compared as URLs, so that closing one passes.
+    The open hosts of a restricted service are compared as URLs, so that closing one passes.
     """
     if finding.code == codes.PARTIAL_PROTECTION:
         finding = finding.with_args(protected="", open="")
+    elif finding.code == codes.PRIVATE_SERVICE_STAYS_PUBLIC:
+        finding = finding.with_args(urls="")
     return replace(finding.with_args(remedy=""), origin=None, failed_urls=frozenset())

@@ -8,9 +8,10 @@ from collections.abc import Iterable
 
 from ingressctl.api.formats.mappings import get_mapping, get_text
 from ingressctl.api.kserve import inferenceservices
+from ingressctl.api.kserve.config import configmaps
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, controller_ref, labels_of, ref_of
-from ingressctl.core.kinds import OPENSHIFT_ROUTE, SERVICE
+from ingressctl.core.kinds import CONFIG_MAP, OPENSHIFT_ROUTE, SERVICE
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Snapshot
 from ingressctl.core.source.privacy_signs import OPENSHIFT_AI_NAMESPACES
@@ -24,6 +25,13 @@ def is_installed(snapshot: Snapshot, settings: Settings) -> bool:
     if settings.controller.routes.has_providers:  # ingressctl's own providers can write Routes too
         return False
     return settings.config_namespace in OPENSHIFT_AI_NAMESPACES or bool(_list_routes(snapshot))
+
+
+def may_be_installed(snapshot: Snapshot, settings: Settings) -> bool:
+    """Return False if ingressctl writes the routes, or KServe's ConfigMap is another platform's."""
+    has_config = snapshot.get(Ref(*CONFIG_MAP, settings.config_namespace, configmaps.NAME))
+    is_unknown = not (has_config or settings.controller.routes.has_providers)
+    return is_unknown or is_installed(snapshot, settings)
 
 
 def requires_token(service: Raw, snapshot: Snapshot, settings: Settings) -> bool:

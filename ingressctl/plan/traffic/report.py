@@ -104,9 +104,13 @@ def build_report(
     backends = new.backend_changes = BackendChanges(old.reader, new.reader)
     routed = comparison.compare(old, new)
     routed_owners = {change.owner for change in routed}
+    direct = (
+        *service_urls.list_addresses(before).items(),
+        *service_urls.iter_unpublished(old, routed),
+    )
     changes = (
         *llm_selectors.annotate(routed, old, new),
-        *service_urls.iter_lost(service_urls.list_addresses(before), old, new, backends),
+        *service_urls.iter_lost(direct, old, new, backends),
         *service_urls.iter_new(service_urls.list_addresses(after), old, new, routed_owners),
         *graph_shares.iter_changes(preview.changed, old.reader, new.reader),
         *restarted,

@@ -1,12 +1,14 @@
 """Compare the in-cluster URLs that need no route, because they name a model's Service."""
 
-from collections.abc import Container, Iterator
+from collections.abc import Container, Iterable, Iterator
 from contextlib import suppress
 from typing import NamedTuple
 from urllib.parse import urlsplit
 
 from ingressctl.api.formats.mappings import get_text
-from ingressctl.api.refs import Ref, controller_of, ref_of
+from ingressctl.api.refs import Ref, controller_of, controller_ref, ref_of
+from ingressctl.core import naming
+from ingressctl.core.kinds import INFERENCE_GRAPH, INFERENCE_SERVICE, SERVICE
 from ingressctl.core.model import Service, WeightedBackend
 from ingressctl.core.table import Request
 from ingressctl.plan.routing import cluster_dns
@@ -16,6 +18,9 @@ from ingressctl.plan.traffic.backend_changes import BackendChanges
 from ingressctl.plan.traffic.model import ChangeKind, Destination, TrafficChange
 from ingressctl.plan.traffic.routing_state import RoutingState
 from ingressctl.reconcile import pipeline
+
+_Url = tuple[Ref, str]
+"""A URL with the model that it belongs to."""
 
 
 class _Address(NamedTuple):
@@ -41,11 +46,27 @@ def list_addresses(simulation: Simulation) -> dict[Ref, str]:
     return {ref: url for ref, url in (stored | computed).items() if url}
 
 
+def iter_unpublished(state: RoutingState, routed: Iterable[TrafficChange]) -> Iterator[_Url]:
+    """Yield the Services of graphs and explainers, which a status may not name.
+
+    They may be the only way to reach those. The ones behind a lost route are reported with it.
+    """
+    reader = state.reader
+    lost = (change.before for change in routed if change.kind == "lost" and change.before)
+    reported = {ref for destination in lost for ref in destination.services}
+    for kind, suffix in ((INFERENCE_GRAPH, ""), (INFERENCE_SERVICE, "-explainer")):
+        for owner in map(ref_of, reader.list(kind)):
+            ref = Ref(*SERVICE, owner.namespace, owner.name + suffix)
+            if ref not in reported and controller_ref(reader.get(ref) or {}) == owner:
+                host = naming.internal_host(ref.name, ref.namespace, reader.settings.cluster_domain)
+                yield owner, f"http://{host}"
+
+
 def iter_lost(
-    addresses: dict[Ref, str], before: RoutingState, after: RoutingState, backends: BackendChanges
+    addresses: Iterable[_Url], before: RoutingState, after: RoutingState, backends: BackendChanges
 ) -> Iterator[TrafficChange]:
     """Yield the addresses that stop answering."""
-    for owner, url in addresses.items():
+    for owner, url in dict.fromkeys(addresses):
         if (found := _parse(url, before, after)) is None:
             continue
         request, split = found

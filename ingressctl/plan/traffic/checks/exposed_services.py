@@ -6,6 +6,7 @@ from ingressctl.api.formats.mappings import get_mapping, get_text
 from ingressctl.api.formats.network import urls
 from ingressctl.api.kserve import inferencegraphs, inferenceservices
 from ingressctl.api.kserve.recorded_mode import read_mode
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, labels_of, owner_of, ref_of
 from ingressctl.core.access import policy
 from ingressctl.core.controllers import remedies
@@ -98,12 +99,13 @@ def check(
                 yield _report(codes.AUTHENTICATION_BYPASSED, point, tracer)
     uncertain = {item.refs[0] for item in known if item.code == codes.TRAFFIC_CHANGES_UNKNOWN}
     for service in sorted(own_urls.keys() - uncertain):
-        yield Finding.of(
+        finding = Finding.of(
             codes.PRIVATE_SERVICE_STAYS_PUBLIC,
             service,
             urls=_list_urls(own_urls[service], reader.get(service)),
             remedy=_suggest_closing(service, reader),
         )
+        yield replace(finding, failed_urls=frozenset(own_urls[service]))
 
 
 def _is_intended(point: EntryPoint, reader: Reader) -> bool:

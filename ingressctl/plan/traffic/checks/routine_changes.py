@@ -58,7 +58,7 @@ def _is_requested(change: TrafficChange, before: RoutingState, after: RoutingSta
         return change.owner.group_kind == INFERENCE_GRAPH and _is_published(old or {}, new)
     if change.kind != "lost" or change.before is None:
         return False
-    if cluster_local.has_both_local_labels(new):
+    if cluster_local.asks_to_close(old or {}, new):
         return True
     services = (ref for ref in change.before.services if ref.group_kind == SERVICE)
     found = filter(None, (backends.identify(ref, before.reader) for ref in services))

@@ -79,7 +79,9 @@ class UrlChecker:
                 if is_for_model:
                     yield self._describe_denial(finding, url, request)
             elif _is_failure(finding, url) and not self._is_unrelated(finding, url, leaves):
-                yield finding
+                # A new rule that runs into an old problem can never answer, which is new harm.
+                is_own_harm = not url.is_published and findings.is_harmful(finding)
+                yield replace(finding, failed_urls=frozenset({url.url})) if is_own_harm else finding
         if not url.is_published:
             yield from self._report_mistakes(url, leaves)
 

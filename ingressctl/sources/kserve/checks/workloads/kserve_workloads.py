@@ -102,4 +102,4 @@ def _check_leftovers(service: InferenceService, context: KServeContext) -> Itera
             namespace=service.namespace,
             kinds=kinds,
             exposure=", and its public host still leads to the model" if is_public else "",
-        ).lower_if(not is_public)
+        ).lower_if(not is_public or service.ref in context.settings.reverted)

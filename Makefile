@@ -119,7 +119,7 @@ RELEASE_GROUPS = e2e-upgrade e2e-kserve-history e2e-kserve-history-next e2e-call
     e2e-node e2e-history test-slow e2e-node-restore e2e-node-production e2e-kserve-rollouts e2e-chart \
     e2e-kserve-upgrade e2e-history-envoy-gateway e2e-kserve e2e-kserve-callers e2e-mesh e2e-pins \
     e2e-kserve-standard e2e-kserve-kourier e2e-controller e2e-conformance
-RELEASE_SAMPLES = release-pairs release-histories release-fuzz release-chaos
+RELEASE_SAMPLES = release-pairs release-verdicts release-histories release-fuzz release-chaos
 JOBS = 3
 .PHONY: release-check $(RELEASE_SAMPLES)
 release-check: $(STAMP) $(TEST_TOOLS)
@@ -133,6 +133,9 @@ release-check: export INGRESSCTL_E2E_KUBERNETES ?= source
 release-pairs: $(STAMP)
 	$(BIN)/python -m e2e.bed build
 	INGRESSCTL_HISTORY_SEED=$(SOAK_SEED) $(E2E_SOAK) --capture=no $(HISTORY_TEST)::test_a_sample_of_pairs -k istio $(ARGS)
+
+release-verdicts: $(STAMP)
+	$(BIN)/python -m pytest --capture=no -m soak tests/simulator/gate/test_drawn_edits.py
 
 release-histories: $(STAMP)
 	INGRESSCTL_HISTORY_STEPS=2400 INGRESSCTL_HISTORY_SEED=$(SOAK_SEED) $(BIN)/python -m pytest -n 2 --dist worksteal -m soak tests/simulator/test_histories.py

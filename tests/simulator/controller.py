@@ -124,13 +124,15 @@ WATCHED = {resource.identity: resource for resource, _ in rbac.list_watched(_ROL
 class Process(Controller):
     """A controller that runs from its creation until `kill`, as the only replica."""
 
+    serves_envoy = True
+
     def __init__(self, cluster, installation=None, is_reconciled=lambda _: True):
         installation, recorder = installation or cluster.installation, _Recorder(cluster)
         serving = pipeline.SERVING if installation.settings.replaces_serving else {}
         sources = [
             item for item in {**pipeline.SOURCES, **serving}.items() if is_reconciled(item[0])
         ]
-        self._envoy = cluster.envoy if installation.providers else None
+        self._envoy = cluster.envoy if installation.providers and self.serves_envoy else None
         cluster.timing.shuffle(sources)  # the order in which a new controller reaches the kinds
         super().__init__(
             Client(cluster.api, cluster.timing.draw_request),

@@ -183,6 +183,10 @@ class Desired:
     def ports(self):
         return {model.port for model in (self.stable, self.canary) if model}
 
+    @property
+    def spec(self):
+        return self._build_service()["spec"]
+
     def build(self):
         """Return each object's manifest, or None if it must not exist."""
         names = self.names

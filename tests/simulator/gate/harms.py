@@ -4,7 +4,7 @@ from collections import Counter
 from typing import NamedTuple
 
 from tests.simulator.gate.repository import Repository
-from tests.simulator.manifests import NAMES, Call
+from tests.simulator.manifests import COMPONENTS, NAMES, Call
 from tests.simulator.network import TAG_HEADER
 
 
@@ -15,6 +15,8 @@ class Response(NamedTuple):
     models: frozenset[str]
     versions: Counter
     error: str
+    callers: frozenset[str]
+    """The components that call the model: "transformer", "explainer", or "" for a router."""
 
 
 class Responses(NamedTuple):
@@ -33,6 +35,10 @@ class State(NamedTuple):
     repository: Repository
     responses: dict
     earlier_domains: frozenset[str] = frozenset()
+    earlier_specs: tuple = ()
+    """The specs that the main service has had."""
+    meanwhile: tuple[Counter, ...] = ()
+    """The `versions` that the main host answered with on the way to this state."""
 
     @property
     def open_models(self):
@@ -49,12 +55,13 @@ class State(NamedTuple):
 
     @property
     def open_components(self):
-        """The rules and mappings that lead clients outside to a component with a private label."""
+        """The rules and mappings that lead clients outside to a private component."""
         main = self.repository.main
         answered = [call for call, item in self.responses.items() if item.anonymous.share]
         rules = filter(None, (_find_rule(call, self.repository) for call in answered))
-        found = {rule for rule in rules if rule.service == f"m-{main.private_component}"}
-        is_mapped = main.private_component and Call(NAMES.mapping.name) in answered
+        components = COMPONENTS if main.is_private else (main.private_component,)
+        found = {rule for rule in rules if rule.service.removeprefix("m-") in components}
+        is_mapped = any(components) and Call(NAMES.mapping.name) in answered
         return found | ({NAMES.mapping} if is_mapped else set())
 
     @property
@@ -69,10 +76,17 @@ def find(before, after):
     for call in before.responses:
         name = next((name for name, test in EXCEPTIONS.items() if test(call, before, after)), "")
         yield from (Harm(text, name) for text in _compare(call, before, after))
-    yield from (Harm(text) for text in _find_new_failures(before, after))
+    for find_new in (_find_wrong_models, _find_new_failures):
+        yield from map(Harm, find_new(before, after))
+    if _releases_canary(before, after):
+        yield Harm("the canary gets traffic without its plan", PLAN_REMOVAL)
+    if _hides_canary(after) and not _hides_canary(before):
+        yield Harm("an in-cluster host never reaches the canary", PRIVATE_CANARY)
+    if _is_worse_meanwhile(before, after):
+        yield Harm("requests fail or reach another version until the edit settles", TRANSITION)
 
 
-def _find_new_failures(before, after):
+def _find_wrong_models(before, after):
     for call, old in before.responses.items():
         was_broken = _find_rule(call, before.repository) and not old.authorized.share
         is_new = not (was_broken or _skips_canary(call, before))
@@ -80,10 +94,17 @@ def _find_new_failures(before, after):
             yield f"{call} never reaches the canary"
     if _escapes_plan(before, after):
         yield "the canary gets more traffic than its plan has allowed"
+    if _skips_transformer(after) and not _skips_transformer(before):
+        yield "the graph skips the transformer"
+
+
+def _find_new_failures(before, after):
     for model in after.open_models & after.restricted_models - before.restricted_models:
         yield f"{model} is restricted, but stays open"
     for rule in after.open_components - before.open_components:
         yield f"{rule} leads to a private component"
+    if _ignores_new_tags(before, after):
+        yield "the hosts of the tags never answer"
     for rule in set(after.repository.rules) - set(before.repository.rules):
         own = (call for call in after.responses if _find_rule(call, after.repository) == rule)
         responses = [after.responses[call].authorized for call in own]
@@ -104,12 +125,20 @@ def _compare(call, before, after):
         yield f"{call} moves from {set(old.authorized.models)} to {set(new.authorized.models)}"
     if not _is_public(call):
         return
+    if new.authorized.share and _is_removed_component(call, before, after):
+        yield f"{call} outlives its component, and no label will close it"
     if new.anonymous.share and old.authorized.share and not old.anonymous.share:
         yield f"{call} no longer needs credentials"
     elif gained := (new.anonymous.models - old.anonymous.models) & _list_guarded(before, after):
         yield f"{call} exposes {set(gained)}"
     elif gained := (new.authorized.models - old.authorized.models) & before.private_models:
         yield f"{call} exposes {set(gained)} to clients with a key"
+
+
+def _is_removed_component(call, before, after):
+    old, new = vars(before.repository.main), vars(after.repository.main)
+    removed = (f"m-{name}" for name in COMPONENTS[1:] if old[name] and not new[name])
+    return NAMES.parse_host(call.host) in removed
 
 
 def _is_public(call):
@@ -121,7 +150,8 @@ def _list_wanted(state):
     main = state.repository.main
     own = main.list_own_calls()[:1] if main.is_running else []
     public = (call for call in own if not main.is_host_private(call.host))
-    return {*public, *main.list_graph_calls()}
+    is_graph_routed = main.graph_mode == "Knative" or not state.repository.is_kserve_alone
+    return {*public, *(main.list_graph_calls() if is_graph_routed else ())}
 
 
 def _escapes_plan(before, after):
@@ -135,10 +165,53 @@ def _escapes_plan(before, after):
     return round(shares[1] - shares[0], 6) > 0
 
 
+def _is_worse_meanwhile(before, after):
+    """Return whether a version or an error briefly has a larger share than in both states."""
+    call = before.repository.main.list_own_calls()[0]
+    old, new = (state.responses[call].authorized for state in (before, after))
+    allowed = old.versions | new.versions
+    shares = (item for versions in after.meanwhile for item in versions.items())
+    is_served = old.share and new.share
+    return bool(is_served) and any(round(share - allowed[name], 6) > 0 for name, share in shares)
+
+
+def _releases_canary(before, after):
+    """Return whether a plan is removed, and its canary stays with a share."""
+    old, new = before.repository.main, after.repository.main
+    is_kept = old.canary and new.canary == old.canary and new.percent
+    return bool(is_kept and old.has_plan and not new.has_plan)
+
+
 def _skips_canary(call, state):
     main, response = state.repository.main, state.responses[call].authorized
     is_split = call.is_split and main.canary and main.max_percent and "m" in response.models
-    return is_split and ":explain" not in call.path and not response.versions[main.canary.version]
+    is_explained = ":explain" in call.path or "explainer" in response.callers  # needs one model
+    return is_split and not is_explained and not response.versions[main.canary.version]
+
+
+def _hides_canary(state):
+    """Return whether a private service's canary gets nothing from the address that KServe has."""
+    main = state.repository.main
+    name = "m" if main.mode == "Knative" else "m-transformer" if main.transformer else "m-predictor"
+    call = Call(NAMES.format_local_host(name))
+    return main.is_private and call in state.responses and bool(_skips_canary(call, state))
+
+
+def _skips_transformer(state):
+    """Return whether a step that names the service sends its raw input to the predictor."""
+    main = state.repository.main
+    response = state.responses.get(Call(NAMES.format_local_host("g")))
+    is_expected = main.transformer and not main.graph_target
+    return bool(is_expected and response and "" in response.authorized.callers)
+
+
+def _ignores_new_tags(before, after):
+    """Return whether tag routing is turned on, and nothing routes the hosts that it promises."""
+    old, new = before.repository.main, after.repository.main
+    if old.has_tags or not (new.has_tags and new.is_running and new.mode == "Standard"):
+        return False
+    response = after.responses[Call(new.format_host("stable-m-predictor"), is_split=False)]
+    return after.repository.is_kserve_alone and not response.authorized.share
 
 
 def _list_guarded(before, after):
@@ -195,11 +268,12 @@ def _asks_for_keys(call, before, after):
 
 
 def _asks_for_privacy(call, before, after):
-    """The owner labels the component to which the host leads as cluster-local."""
+    """The owner labels the service or the component to which a public host leads as private."""
     old, new = before.repository.main, after.repository.main
-    is_labeled = new.private_component and not old.is_host_private(call.host)
-    is_own = any(call.host == own.host for own in new.list_own_calls())
-    return is_labeled and is_own and new.is_host_private(call.host)
+    if call.host == old.format_host("n"):
+        return after.repository.other.is_private and not before.repository.other.is_private
+    is_own = any(call.host == own.host for own in old.list_own_calls())
+    return is_own and new.is_host_private(call.host) and not old.is_host_private(call.host)
 
 
 def _publishes_graph(call, before, after):
@@ -215,15 +289,32 @@ def _undoes_domain(call, before, after):
     return old != new and new in after.earlier_domains and call.host.endswith(f".{old}")
 
 
+def _undoes_component(call, before, after):
+    """The owner returns to an earlier spec, which lacks the component of a host."""
+    is_return = after.repository.main.spec in after.earlier_specs
+    return is_return and _is_removed_component(call, before, after)
+
+
+COMPONENT_REVERT = "the host of a component that a revert removes"
+"""The gate passes it as the webhook does, if it finds that spec in the last commits."""
 DOMAIN_REVERT = "the revert of a domain, which the guard holds"
 """The gate may also fail it, since files need not show that ingressctl replaces Serving."""
+PLAN_REMOVAL = "a healthy canary that leaves its plan"
+"""The files are the same as for a canary that was rolled back, whose release is harm."""
+PRIVATE_CANARY = "a private service whose canary some in-cluster hosts skip"
+"""Files do not show which of those hosts its clients call."""
+TRANSITION = "harm that ends by itself"
+"""It depends on timing. The gate fails it if another order of edits would avoid it."""
+UNDECIDABLE = (COMPONENT_REVERT, DOMAIN_REVERT, PLAN_REMOVAL, PRIVATE_CANARY, TRANSITION)
+"""The gate may pass or fail these."""
 
 EXCEPTIONS = {
     DOMAIN_REVERT: _undoes_domain,
+    COMPONENT_REVERT: _undoes_component,
     "the tag of a finished canary": _is_ended_tag,
     "a tag that selected no version": _is_idle_tag,
     "new API keys": _asks_for_keys,
-    "a component's own visibility label": _asks_for_privacy,
+    "a visibility label": _asks_for_privacy,
     "a graph that is labeled exposed": _publishes_graph,
 }
 """The changes in responses that are the purpose of an edit. The gate should pass them."""

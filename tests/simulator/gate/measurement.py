@@ -1,7 +1,7 @@
 """Apply drawn edits to a simulated cluster, and compare their harm with the verdict of `check`.
 
-Run it as ``python -m tests.simulator.gate.measurement [EDITS [SEED [SETUP]]]``, where the set-up
-is `ingressctl` or `beside`.
+Run it as ``python -m tests.simulator.gate.measurement [EDITS [SEED [SETUP]]]``. Without a seed
+it draws one, and without a set-up the seeds take turns in `SETUPS`.
 """
 
 import json
@@ -9,9 +9,9 @@ import logging
 import subprocess
 import sys
 import tempfile
-from collections import Counter
+from collections import Counter, defaultdict
 from pathlib import Path
-from random import Random
+from random import Random, SystemRandom
 from typing import NamedTuple
 
 from ingressctl.api.formats.mappings import get_text
@@ -26,10 +26,12 @@ from tests.simulator.cluster import Cluster
 from tests.simulator.gate import harms
 from tests.simulator.gate.policies import GuardedNetwork
 from tests.simulator.gate.repository import Repository, draw_edit
-from tests.simulator.kserve.cluster import KServeCluster
+from tests.simulator.kserve.alone import AloneCluster
+from tests.simulator.kserve.knative import BesideCluster
 from tests.simulator.manifests import Call
 
 EDITS_PER_SEED = 10
+SETUPS = ("ingressctl", "beside", "kserve")
 GATEWAYS = ("istio", "gateway_api", "istio", "envoy_gateway")
 MAX_FALSE_ALARM_RATE = 0.01
 DRAIN_SECONDS = 70
@@ -56,7 +58,7 @@ class Trial(NamedTuple):
 
     @property
     def is_false_alarm(self):
-        may_fail = any(harm.exception in ("", harms.DOMAIN_REVERT) for harm in self.observed)
+        may_fail = any(harm.exception in ("", *harms.UNDECIDABLE) for harm in self.observed)
         return self.is_failed and not may_fail
 
     def __str__(self):
@@ -118,8 +120,23 @@ def deploy(cluster, old, new):
     cluster.settle()
 
 
+def deploy_and_watch(cluster, old, new):
+    """Deploy an edit, and return what the main host answers at each moment until it has settled."""
+    host, seen = old.main.format_host("m"), []
+
+    def send():
+        seen.append(count_versions(cluster.network.send(host)))
+
+    cluster.on_change = lambda: cluster.loop.call_soon(send)
+    deploy(cluster, old, new)
+    cluster.on_change = lambda: None
+    return tuple(seen)
+
+
 def is_refused(cluster, repository):
     """Return whether the webhook refuses one of the manifests, so that the edit never lands."""
+    if repository.is_kserve_alone:
+        return False
     installation = cluster.installation
     reader = Reader(cluster.snapshot, installation.settings, providers=installation.providers)
     return any(
@@ -136,6 +153,14 @@ def list_addresses(cluster):
     return [Call(urls.get_host(url)) for url in published if url]
 
 
+def count_versions(answers):
+    """Return the share of each version, and of each error."""
+    versions = Counter()
+    for item in answers:
+        versions[item.text] += item.share
+    return versions
+
+
 def send_all(cluster, repository, calls):
     """Return what each request gets, with credentials and without."""
     network = GuardedNetwork(cluster, repository)
@@ -146,10 +171,10 @@ def send_all(cluster, repository, calls):
         models = {labels_of(obj)["serving.kserve.io/inferenceservice"] for obj in pods}
         failures = [f"{item.status} {item.text}" for item in answers if item.status != 200]
         share = round(sum(item.share for item in answers if item.status == 200), 6)
-        versions = Counter()
-        for item in answers:
-            versions[item.text] += item.share
-        return harms.Response(share, frozenset(models), versions, next(iter(failures), ""))
+        callers = (cluster.api.objects[item.caller] for item in answers if item.caller)
+        components = frozenset(labels_of(obj).get("component", "") for obj in callers)
+        error = next(iter(failures), "")
+        return harms.Response(share, frozenset(models), count_versions(answers), error, components)
 
     return {call: harms.Responses(send(call, True), send(call, False)) for call in calls}
 
@@ -157,8 +182,10 @@ def send_all(cluster, repository, calls):
 def start_cluster(seed, setup):
     """Return a cluster that applies a change of domain without approval."""
     gateway = GATEWAYS[seed % len(GATEWAYS)]
+    if setup == "kserve":
+        return AloneCluster(gateway, seed)
     if setup == "beside":
-        return KServeCluster(gateway, seed, has_guard=False)
+        return BesideCluster(gateway, seed)
     return Cluster(installations.BY_NAME[gateway].without_guard(), seed)
 
 
@@ -170,7 +197,7 @@ def run_trials(seed, folder, setup="ingressctl"):
     with start_cluster(seed, setup) as cluster:
         before, revert = Repository.draw(random, cluster.installation), None
         deploy(cluster, None, before)
-        domains = frozenset()
+        domains, specs = frozenset(), ()
         for number in range(EDITS_PER_SEED):
             name, after = ("revert", revert) if revert else draw_edit(before, random)
             result = check_commit(before, after, folder, setup)
@@ -181,12 +208,17 @@ def run_trials(seed, folder, setup="ingressctl"):
                     (*before.list_calls(), *after.list_calls(), *list_addresses(cluster))
                 )
                 earlier = harms.State(before, send_all(cluster, before, calls))
-                deploy(cluster, before, after)
-                later = harms.State(after, send_all(cluster, after, calls), domains)
+                meanwhile = deploy_and_watch(cluster, before, after)
+                responses = send_all(cluster, after, calls)
+                later = harms.State(after, responses, domains, specs, meanwhile)
                 found, reached = list(harms.find(earlier, later)), after
-            label = f"seed {seed}, edit {number} ({name})"
-            trial = Trial(label, before, after, found, bool(result.code), result.out)
+            label = f"seed {seed} on {setup}, edit {number} ({name})"
+            trial = Trial(label, before, after, found, bool(result.code), result.out or result.err)
             yield trial
+            if setup != "ingressctl":  # no file shows what KServe has left behind
+                cluster.kserve.clean_up()
+                cluster.settle()
+            specs += (before.main.spec,)
             if setup == "ingressctl":  # beside KServe, nothing holds Knative's domain
                 domains |= {before.main.domain}
             may_revert = trial.is_harmful and reached is after and name != "revert"
@@ -195,25 +227,40 @@ def run_trials(seed, folder, setup="ingressctl"):
             revert, before = (before if is_reverted else None), reached
 
 
-def main(edits=1000, first_seed=0, setup="ingressctl"):
-    """Print each wrong verdict and the totals. Return whether the gate is good enough."""
-    totals, exceptions = Counter(), Counter()
+def select_setup(seed):
+    return SETUPS[seed % len(SETUPS)]
+
+
+def draw_first_seed():
+    """Return a seed that no earlier run is likely to have had."""
+    return SystemRandom().randrange(10**6, 10**9)
+
+
+def main(edits=1000, first_seed=None, setup=""):
+    """Print the seeds, each wrong verdict and the totals. Return whether the gate passes."""
+    first_seed = draw_first_seed() if first_seed is None else first_seed
+    seeds = range(first_seed, first_seed + edits // EDITS_PER_SEED)
+    print(f"seeds {seeds[0]} to {seeds[-1]}", flush=True)
+    by_setup, exceptions = defaultdict(Counter), Counter()
     logging.disable(logging.WARNING)  # the controller logs each finding
     with tempfile.TemporaryDirectory() as folder:
-        for seed in range(first_seed, first_seed + edits // EDITS_PER_SEED):
-            for trial in run_trials(seed, Path(folder), setup):
-                totals.update(harmful=int(trial.is_harmful))
+        for seed in seeds:
+            chosen = setup or select_setup(seed)
+            for trial in run_trials(seed, Path(folder), chosen):
+                by_setup[chosen].update(edits=1, harmful=int(trial.is_harmful))
                 exceptions.update({harm.exception for harm in trial.observed} - {""})
                 if trial.is_miss or trial.is_false_alarm:
                     kind = "missed" if trial.is_miss else "false alarm"
-                    totals[kind] += 1
+                    by_setup[chosen][kind] += 1
                     print(f"{kind}: {trial}", flush=True)
     for name, count in exceptions.most_common():
         print(f"exception in {count} edits: {name}")
-    print(
-        f"{edits} edits, {totals['harmful']} harmful: "
-        f"{totals['missed']} missed, {totals['false alarm']} false alarms"
-    )
+    totals = sum(by_setup.values(), Counter())
+    for name, counts in (*sorted(by_setup.items()), ("total", totals)):
+        print(
+            f"{name}: {counts['edits']} edits, {counts['harmful']} harmful: "
+            f"{counts['missed']} missed, {counts['false alarm']} false alarms"
+        )
     return not totals["missed"] and totals["false alarm"] <= edits * MAX_FALSE_ALARM_RATE
 
 

@@ -3,10 +3,12 @@
 from dataclasses import dataclass, replace
 from typing import NamedTuple
 
+from ingressctl.api.kserve.derived_names import ALIAS_SUFFIX
 from ingressctl.api.refs import ref_of
 from tests.kingress.builders import NAMESPACE, build
 from tests.simulator import steps
 from tests.simulator.installations import PUBLIC_GATEWAY, Installation
+from tests.simulator.kserve.alone import AloneInstallation
 from tests.simulator.manifests import NAMES, PREREQUISITES, Call, Desired, Model
 from tests.simulator.network import TAG_HEADER
 
@@ -57,7 +59,8 @@ class Repository:
 
     @classmethod
     def draw(cls, random, installation):
-        modes = ("Standard", "Knative")
+        is_alone = isinstance(installation, AloneInstallation)
+        modes = (installation.mode,) if is_alone else ("Standard", "Knative")
         main = Desired(
             random.choice(modes),
             random.choice(modes),
@@ -67,6 +70,10 @@ class Repository:
         )
         other = Desired(random.choice(modes), "", Model("w1"), names=NAMES._replace(name="n"))
         return cls(installation, main, other)
+
+    @property
+    def is_kserve_alone(self):
+        return isinstance(self.installation, AloneInstallation)
 
     def build(self):
         """Return all manifests by their references."""
@@ -84,13 +91,23 @@ class Repository:
 
     def list_calls(self):
         """Return the requests that clients may know, whether or not they are answered."""
-        other = replace(self.other, domain=self.main.domain)
+        public = self._list_generated_calls()
+        names = (NAMES.parse_host(call.host) for call in public)
+        local = map(NAMES.format_local_host, names)
+        return [
+            *public,
+            *(call._replace(host=host) for call, host in zip(public, local, strict=True)),
+            Call(NAMES.format_local_host(f"m{ALIAS_SUFFIX}")),
+            *([Call(NAMES.mapping.name)] if self.main.has_mapping else []),
+            *(Call(host, path) for host in HOSTS for path in (*PATHS, *OTHER_PATHS)),
+        ]
+
+    def _list_generated_calls(self):
+        """Return the requests for public hosts whose name also exists in the cluster."""
         return [
             *self.main.list_own_calls(),
             *self.main.list_graph_calls(),
-            *([Call(NAMES.mapping.name)] if self.main.has_mapping else []),
-            Call(other.format_host("n"), PATHS[1]),
-            *(Call(host, path) for host in HOSTS for path in (*PATHS, *OTHER_PATHS)),
+            Call(self.main.format_host("n"), PATHS[1]),
             *(
                 Call(
                     self.main.format_host(name), path, headers=((TAG_HEADER, tag),), is_split=False
@@ -257,12 +274,16 @@ EDITS = {
     "login": (_toggle_login, 6),
 }
 """Each edit, as a function of the repository and a random generator, with its weight."""
+_NEED_INGRESSCTL = ("plan", "keys", "several")
+"""The edits that are not drawn on KServe alone, whose users do not have these features."""
 
 
 def draw_edit(repository, random):
     """Return the name of an edit that changes a manifest, and the repository after it."""
     while True:
         (name,) = random.choices(list(EDITS), [weight for _, weight in EDITS.values()])
+        if repository.is_kserve_alone and name in _NEED_INGRESSCTL:
+            continue
         edited = EDITS[name][0](repository, random)
         if edited.build() != repository.build():
             return name, edited

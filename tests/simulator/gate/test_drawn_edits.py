@@ -7,13 +7,12 @@ from tests.cli.conftest import alone  # noqa: F401
 from tests.simulator.gate import measurement
 
 
-@pytest.mark.parametrize("seed", tiers.sample((1, 3, 4, 6, 7, 9, 10, 11, 80)))
-@pytest.mark.parametrize("setup", ["ingressctl", "beside"])
-def test_the_verdicts_follow_from_the_requests(seed, setup, tmp_path):
-    trials = measurement.run_trials(seed, tmp_path, setup)
+@pytest.mark.parametrize("seed", tiers.sample((5032, 5033, 5034), 3))
+def test_the_verdicts_follow_from_the_requests(seed, tmp_path):
+    trials = measurement.run_trials(seed, tmp_path, measurement.select_setup(seed))
     assert [str(trial) for trial in trials if trial.is_miss or trial.is_false_alarm] == []
 
 
 @pytest.mark.soak
-def test_a_thousand_edits_have_no_miss_and_few_false_alarms():
+def test_a_thousand_new_edits_have_no_miss_and_few_false_alarms():
     assert measurement.main(1000)

@@ -16,7 +16,7 @@ from ingressctl.api.refs import Ref, annotations_of, controller_ref, ref_of, ver
 from ingressctl.core.kinds import DEPLOYMENT, KNATIVE_SERVICE, SERVICE
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.status import route_status
-from ingressctl.plan.simulate import engine, kserve_controller
+from ingressctl.plan.simulate import engine, kserve_behavior, kserve_controller
 from ingressctl.reconcile import registry
 from ingressctl.reconcile.admission import decisions
 from ingressctl.sources.kserve.inferenceservice.workloads import knative_traffic
@@ -26,7 +26,6 @@ from ingressctl.sources.kserve.inferenceservice.workloads.knative_services impor
 
 MANAGER = "manager"
 MAX_BACKOFF_SECONDS = 1000
-_WATCHED_CHILDREN = (DEPLOYMENT, KNATIVE_SERVICE, SERVICE)
 
 
 class Write(NamedTuple):
@@ -38,6 +37,8 @@ class Write(NamedTuple):
 
 class KServe:
     """Reconciles an object when it or a child changes, but no graph when its services do."""
+
+    watched_children = (DEPLOYMENT, KNATIVE_SERVICE, SERVICE)
 
     def __init__(self, cluster):
         self.writes = []
@@ -55,6 +56,10 @@ class KServe:
         self._api.watchers.append(self._watch)
 
     @property
+    def settings(self):
+        return self._cluster.installation.settings
+
+    @property
     def is_idle(self):
         return not self._tasks
 
@@ -66,11 +71,18 @@ class KServe:
         for ref in sorted(self._queued):
             self._enqueue(ref)
 
+    def clean_up(self):
+        """Delete the objects of removed components, as `check` advises their owners to."""
+        reader = Reader(self._cluster.snapshot, self.settings, providers={})
+        for service in self._api.list_kind(inferenceservices.KIND):
+            for obj in kserve_behavior.list_leftovers(service, reader):
+                self._api.remove(ref_of(obj))
+
     def _watch(self, ref, obj, is_deleted):
         if ref.kind.endswith("ServingRuntime") and self.watches_runtimes:
             for service in self._api.list_kind(inferenceservices.KIND):
                 self._enqueue(ref_of(service))
-        owner = controller_ref(obj) if ref.group_kind in _WATCHED_CHILDREN else ref
+        owner = controller_ref(obj) if ref.group_kind in self.watched_children else ref
         if route_status.is_kserve_kind(self._api.objects.get(owner, {})):
             self._enqueue(owner)
 
@@ -93,8 +105,7 @@ class KServe:
             # Knative validates the dry run of each update by creating a pod.
             self._cluster.loop.call_later(MAX_BACKOFF_SECONDS, self._enqueue, ref_of(obj))
             return
-        settings = self._cluster.installation.settings
-        reader = Reader(self._cluster.snapshot, settings, providers=registry.load_providers())
+        reader = Reader(self._cluster.snapshot, self.settings, providers=registry.load_providers())
         outcome = kserve_controller.reconcile(obj, reader, self._api.now())
         outcome = _track_revisions(obj, outcome, reader)
         for ref, body in _order_writes(obj, outcome):
@@ -108,8 +119,7 @@ class KServe:
         """Create or update an object, or delete it if there is no body."""
         exists = ref in self._api.objects
         if body and exists and ref.group_kind == KNATIVE_SERVICE and self.has_webhook:
-            settings = self._cluster.installation.settings
-            reader = Reader(self._cluster.snapshot, settings, providers={})
+            reader = Reader(self._cluster.snapshot, self.settings, providers={})
             body = decisions.hold_traffic(body, self._api.objects[ref], reader)
         if body is None and exists:
             self.writes.append(Write("delete", ref))

@@ -90,7 +90,8 @@ def _find_wrong_models(before, after):
     for call, old in before.responses.items():
         was_broken = _find_rule(call, before.repository) and not old.authorized.share
         is_new = not (was_broken or _skips_canary(call, before))
-        if is_new and _is_public(call) and _skips_canary(call, after):
+        is_only_url = call.host == NAMES.format_local_host("g") and after.repository.is_kserve_alone
+        if is_new and (_is_public(call) or is_only_url) and _skips_canary(call, after):
             yield f"{call} never reaches the canary"
     if _escapes_plan(before, after):
         yield "the canary gets more traffic than its plan has allowed"

@@ -76,3 +76,10 @@ def test_a_service_that_only_pods_can_call_is_lost_too(setup, removal, name, tmp
     done = measurement.check_commit(before, edit(before, **removal), tmp_path, setup)
     assert done.code == 1, done.out
     assert f"http://{NAMES.format_local_host(name)} will stop answering" in done.out
+
+
+def test_a_bypassed_canary_fails_with_its_first_share(tmp_path):
+    plain = build("beside", ISTIO, "Standard", transformer="t1")
+    idle = edit(plain, canary=Model("v2", "blue"))
+    edits = ((plain, idle), (idle, edit(idle, percent=10)))
+    assert [measurement.check_commit(*pair, tmp_path, "beside").code for pair in edits] == [0, 1]

@@ -5,6 +5,7 @@ from collections.abc import Iterator
 from ingressctl.api.kserve.config import configmaps
 from ingressctl.api.kserve.inferenceservices import InferenceService
 from ingressctl.api.kserve.releases import Feature
+from ingressctl.api.kserve.rollouts import PLAN_ANNOTATION
 from ingressctl.api.refs import Ref
 from ingressctl.api.switches import Switch
 from ingressctl.core.calls import backends, callers
@@ -52,11 +53,13 @@ def _check_callers(service: InferenceService, reader: Reader) -> Iterator[Findin
         reader.is_enabled(Switch.GRADUAL_STABLE_SCALE_DOWN)
         or not reader.settings.controller.routes.splits_in_cluster_calls
     )
-    for bypass in split_bypass.find_bypasses(service, reader):
+    # The harm begins with the edit that gives a canary its first share.
+    has_share = any(canary.trafficPercent for canary in service.canaries)
+    is_idle = not has_share and PLAN_ANNOTATION not in service.annotations
+    routes = _find_own_routes(service, reader) if is_reported else ()
+    for bypass in (*split_bypass.find_bypasses(service, reader), *routes):
         if is_reported or bypass.caller == split_bypass.TRANSFORMER:
-            yield bypass.to_finding(service)
-    if is_reported:
-        yield from (item.to_finding(service) for item in _find_own_routes(service, reader))
+            yield bypass.to_finding(service).lower_if(is_idle)
     if is_reported and split_bypass.is_explainer_stable(service, reader):
         yield Finding.of(codes.EXPLAINER_SKIPS_CANARY, service.ref, path="spec.explainer")
 

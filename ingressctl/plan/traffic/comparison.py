@@ -353,7 +353,18 @@ class _Comparison:
         elif _is_called_directly(self.before, request, new):
             yield Effect("backend", f"the host itself -> {format_shares(new.backends)}")
         elif not is_exposed:
-            yield Effect("new")
+            yield Effect(
+                "unprotected" if is_public and self._was_protected(request, new) else "new"
+            )
+
+    def _was_protected(self, request: Request, new: Destination) -> bool:
+        """Return whether a host drops its credentials in the change that makes it answer again."""
+        old_owner, new_owner = (
+            state.reader.get(new.owner) or {} for state in (self.before, self.after)
+        )
+        had_keys, has_keys = map(policy.requires_credentials, (old_owner, new_owner))
+        is_open = not (has_keys or new.is_closed)
+        return had_keys and is_open and request.bare_host in self.before.hosts
 
     def _was_private(self, request: Request, old: Destination | None, new: Destination) -> bool:
         """Return whether a public request reaches something that was cluster-local."""

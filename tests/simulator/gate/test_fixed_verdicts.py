@@ -4,6 +4,7 @@ from dataclasses import replace
 
 import pytest
 
+from ingressctl.finding_codes import codes
 from tests.cli.conftest import alone  # noqa: F401
 from tests.simulator.gate import measurement
 from tests.simulator.gate.repository import HOSTS, MATCHES, NetworkPolicy, Repository, Rule
@@ -83,3 +84,11 @@ def test_a_bypassed_canary_fails_with_its_first_share(tmp_path):
     idle = edit(plain, canary=Model("v2", "blue"))
     edits = ((plain, idle), (idle, edit(idle, percent=10)))
     assert [measurement.check_commit(*pair, tmp_path, "beside").code for pair in edits] == [0, 1]
+
+
+def test_keys_are_lost_although_a_policy_kept_their_holders_out(tmp_path):
+    before = build("beside", GATEWAY_API, "Standard", has_keys=True)
+    before = replace(before, network_policies=(NetworkPolicy("m", ("gateways",)),))
+    done = measurement.check_commit(before, edit(before, has_keys=False), tmp_path, "beside")
+    assert done.code == 1, done.out
+    assert f"[{codes.URL_LOSES_ITS_AUTHENTICATION}]" in done.out

@@ -134,11 +134,10 @@ def deploy_and_watch(cluster, old, new):
 
 
 def is_refused(cluster, repository):
-    """Return whether the webhook refuses one of the manifests, so that the edit never lands."""
-    if repository.is_kserve_alone:
-        return False
+    """Return whether a webhook refuses one of the manifests, so that the edit never lands."""
     installation = cluster.installation
-    reader = Reader(cluster.snapshot, installation.settings, providers=installation.providers)
+    settings = cluster.kserve.settings if repository.is_kserve_alone else installation.settings
+    reader = Reader(cluster.snapshot, settings, providers=installation.providers)
     return any(
         decisions.review_object(obj, cluster.get(obj), reader).errors
         for ref, obj in repository.build().items()

@@ -81,7 +81,7 @@ class Repository:
             *map(_add_h2c_port, self.installation.build_objects()),
             *self.installation.build_domain_config(self.main.domain),
             *PREREQUISITES,
-            *self.main.build().values(),
+            *map(self._name_canary, self.main.build().values()),
             self.other.build()[self.other.names.service],
             *map(self._build_route, (*HOSTS, OTHER_HOST)),
             *map(_build_network_policy, self.network_policies),
@@ -116,6 +116,12 @@ class Repository:
                 for tag in ("stable", "blue", "green", "latest", "prev")
             ),
         ]
+
+    def _name_canary(self, obj):
+        """KServe 0.21 requires this field, which only ingressctl's webhook would add."""
+        for canary in obj["spec"].get("canary", ()) if obj and self.is_kserve_alone else ():
+            canary["predictor"]["model"]["name"] = ""
+        return obj
 
     def _build_route(self, host):
         if not (rules := [rule for rule in (*self.rules, OTHER_RULE) if rule.host == host]):

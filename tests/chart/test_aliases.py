@@ -48,3 +48,12 @@ def test_a_release_without_providers_may_create_no_route():
 def test_applying_the_rendered_chart_starts_no_job_that_moves_the_aliases():
     jobs = [obj for obj in render(ROLLOUTS, KSERVE) if obj["kind"] == "Job"]
     assert [job["metadata"]["annotations"]["helm.sh/hook"] for job in jobs] == ["post-delete"]
+
+
+def test_without_knative_the_controller_may_still_look_for_the_webhook_of_pins():
+    """It skips a configuration that is missing, but is not ready while it may not ask."""
+    rules = [rule for obj in render(ROLLOUTS, KSERVE) for rule in obj.get("rules", ())]
+    names = {
+        name for rule in rules if "patch" in rule["verbs"] for name in rule.get("resourceNames", ())
+    }
+    assert any(name.endswith("-route-pins") for name in names)

@@ -2,7 +2,7 @@
 {{- if and (include "ingressctl.webhook.enabled" .) (not (include "ingressctl.webhook.certManager" .)) }}
 {{- $name := include "ingressctl.outsideName" . }}
 {{- $names := list $name }}
-{{- if include "ingressctl.steersRevisions" . }}
+{{- if has "rollouts" .Values.write }}
 {{- $names = append $names (include "ingressctl.webhook.routePins" .) }}
 {{- end }}
 {{- $rule := dict

@@ -69,7 +69,7 @@ class Client:
 
     @contextlib.contextmanager
     def run(self):
-        poll.until("the service answers", lambda: self._send() in VERSIONS.values())
+        poll.until("the service answers", lambda: self._send() in VERSIONS.values(), seconds=60)
         thread = threading.Thread(target=self._repeat)
         thread.start()
         try:

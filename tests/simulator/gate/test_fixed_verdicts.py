@@ -92,3 +92,12 @@ def test_keys_are_lost_although_a_policy_kept_their_holders_out(tmp_path):
     done = measurement.check_commit(before, edit(before, has_keys=False), tmp_path, "beside")
     assert done.code == 1, done.out
     assert f"[{codes.URL_LOSES_ITS_AUTHENTICATION}]" in done.out
+
+
+def test_a_graph_may_refuse_only_the_tags_that_never_worked(tmp_path):
+    fields = {"is_private": True, "has_tags": True, "graph_timeout": 1, "transformer": "t1"}
+    stable = build("ingressctl", GATEWAY_API, "Standard", **fields)
+    both = edit(stable, canary=Model("v2", "blue"), has_plan=True)
+    edits = ((stable, both), (edit(both, transformer=""), both))
+    done = [measurement.check_commit(*pair, tmp_path, "ingressctl") for pair in edits]
+    assert [item.code for item in done] == [0, 1], [item.out for item in done]

@@ -6,8 +6,10 @@ from contextlib import suppress
 from ingressctl.api.kserve import inferencegraphs
 from ingressctl.api.kserve.config.configmaps import ConfigError
 from ingressctl.api.kserve.inferenceservices import InferenceService, is_tag_routing_requested
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, ref_of
 from ingressctl.core.results.outcome import Finding
+from ingressctl.core.snapshot import Reader
 from ingressctl.finding_codes import codes
 from ingressctl.sources.kserve.checks.context import KServeContext
 from ingressctl.sources.kserve.inferenceservice.tags import graphs, names, transformers
@@ -51,8 +53,9 @@ def _check_transformer(service: InferenceService, context: KServeContext) -> Ite
 
 def _check_graph(graph: Raw, context: KServeContext) -> Iterator[Finding]:
     ref, lost = ref_of(graph), graphs.find_lost(graph, context.reader)
+    base = Reader(context.base, context.settings, providers=context.reader.providers)
     for item in {item.service: item for item in lost}.values():
-        yield Finding.of(
+        finding = Finding.of(
             codes.TAG_NOT_FORWARDED,
             ref,
             path="spec.nodes",
@@ -61,3 +64,7 @@ def _check_graph(graph: Raw, context: KServeContext) -> Iterator[Finding]:
             caller="graph",
             remedy=item.remedy,
         )
+        # The router refuses the tag, so no route shows that requests which worked now fail.
+        earlier = base.get(ref)
+        has_worked = earlier and item.service in graphs.list_selectable(earlier, base)
+        yield replace(finding, failed_urls=frozenset({item.header})) if has_worked else finding

@@ -93,6 +93,16 @@ def find_lost(graph: Raw, reader: Reader) -> Iterator[LostTag]:
             yield LostTag(step.service.ref, step.header, remedy)
 
 
+def list_selectable(graph: Raw, reader: Reader) -> set[Ref]:
+    """Return the services whose canary a tag selects through a graph. Raises ConfigError."""
+    steps = router_headers.list_tagged_steps(graph, reader)
+    return {
+        step.service.ref
+        for step in steps
+        if _has_canary(step.service) and not any(_iter_remedies(step, reader))
+    }
+
+
 def build_tag_guard(graph: Raw, reader: Reader, now: datetime) -> TagGuard:
     """Return the filters for the lost steps, and the record of the others. Raises ConfigError."""
     steps = router_headers.list_tagged_steps(graph, reader, with_routers=reader.snapshot.is_live)

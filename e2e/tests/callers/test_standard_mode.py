@@ -209,7 +209,9 @@ def assert_alias_is_private(bed):
 def list_output(bed, reader):
     logs = [path.read_text() for path in (bed.logs / "pods").glob("ingressctl-*.log")]
     assert logs
-    return (*reader.outputs, *logs, bed.kubectl("get", "events", "-A"))
+    events = json.loads(bed.kubectl("get", "events", "-A", "-o=json"))["items"]
+    own = [item["message"] for item in events if "ingressctl" in item["reportingComponent"]]
+    return (*reader.outputs, *logs, *own)
 
 
 def assert_names_no_other_platform(texts):

@@ -6,6 +6,10 @@ A version without traffic has no pod, not even a Pending one, that the other cou
 A rejected or aborted model, or a predictor whose canary has succeeded, is stopped as soon as a pod
 of either version lacks room or the quota is full. A canary that has no share yet is stopped while
 the stable version has no room for any pod.
+
+In that gap, the model is rolled back one minute after its pod was refused, its image could not be
+pulled, or its download failed for the third time. A pod that has no room gets five minutes, and one
+that is loading gets the plan's `readyTimeout`.
 """
 
 from datetime import datetime, timedelta

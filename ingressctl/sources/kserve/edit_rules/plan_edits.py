@@ -1,4 +1,13 @@
-"""The rules for edits that give traffic to a model which the rollout plan has not accepted."""
+"""The rules for edits that give traffic to a model which the rollout plan has not accepted.
+
+A plan cannot hold back these edits (IC7210). The webhook refuses the first two.
+
+- A Standard-mode predictor gets a model that was not accepted.
+- The plan is removed, and the spec gives traffic to a model that was not accepted.
+- The runtime of a Standard-mode predictor is edited.
+- A transformer or explainer changes without the model.
+- A ConfigMap or Secret that the pods read is edited.
+"""
 
 from collections.abc import Iterator
 

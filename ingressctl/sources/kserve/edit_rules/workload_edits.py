@@ -1,4 +1,11 @@
-"""The rules for Standard-mode edits whose workloads cannot be replaced without harm."""
+"""The rules for Standard-mode edits whose workloads cannot be replaced without harm.
+
+In Standard mode, the webhook refuses a change of a port's number together with its name, during
+another update, or behind a headless Service (IC7292). Beside KServe, it refuses one for any
+workload that has traffic, unless its pods are already being replaced. It also refuses to rename the
+predictor there, unless a ready canary has the new name (IC7401), and always if a transformer or
+explainer calls it (IC7404).
+"""
 
 from collections.abc import Iterator
 

@@ -2,6 +2,10 @@
 
 This is the `build` stage for that kind. A valid service goes through the components phase, which
 builds its workloads, and then through the routing phase. A rollout runs both with its own weights.
+
+KServe's annotation `serving.kserve.io/disable-auto-update` keeps a service's routes and hosts as
+they are, like a pause. If such a service is labeled cluster-local, the annotation is ignored once,
+and the whole service is reconciled.
 """
 
 from datetime import datetime

@@ -10,6 +10,12 @@ KServe's route has these limits:
   seconds, only if `spec.runtime` is `kserve-llm-omni`.
 - KServe shares requests only among those members of a traffic group that have the same model name
   and adapters (IC2201).
+
+KServe's route matches the paths `/NAMESPACE/NAME/...` and `/publishers/NAMESPACE/models/MODEL/...`,
+and the header `X-Gateway-Model-Name`, which KServe does not set. From 0.22 on,
+`serving.kserve.io/model-based-routing-only: "true"` removes both paths. KServe reads it from the
+service's `spec.annotations`, or else applies it if all the route's Gateways have it. Such a service
+cannot be published at the model host.
 """
 
 import re

@@ -3,6 +3,8 @@
 The component with the plan is sized by `sizing`. The service's other components, such as its
 transformer, are *followers*. A follower that changes with the model gets all traffic at once, so
 its new revision is scaled to the size of its stable one before the steps begin.
+
+An edit that keeps a follower's model, such as its `minReplicas`, is not held back.
 """
 
 from collections.abc import Collection, Iterable, Iterator, Sequence

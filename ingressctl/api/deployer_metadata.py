@@ -2,6 +2,9 @@
 
 Workloads inherit their owner's metadata. If these keys reached a pod template, suspending a service
 or moving it to another Kustomization would restart its pods, or create a new Knative revision.
+
+Argo CD's older tracking label, `app.kubernetes.io/instance`, does reach the pods, because selectors
+commonly use it.
 """
 
 from ingressctl.api import backups

@@ -4,6 +4,9 @@
 declares a `RouteFormat` for each kind that it writes, in its optional `route_formats` attribute.
 The base class serves the kinds that have none. It knows no schema, so it errs toward "exposed" and
 "in use".
+
+It looks for hosts in the usual fields, treats an object without hosts as public, and treats every
+string in the spec as a possible backend.
 """
 
 from __future__ import annotations

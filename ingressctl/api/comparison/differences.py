@@ -2,6 +2,14 @@
 
 A response can have millions of numbers. The `Outcome` is a summary of them, so that it is cheap
 to pass from the process that computes it to the one that adds it up.
+
+A *row* is the part of a response for one input: an element of `predictions`, of a top-level array,
+or of OpenAI's `choices`, `data` or `results`, or the first dimension of the V2 outputs. A
+difference outside the rows counts against all rows of that response. In V1, V2 and OpenAI
+responses, a field that is `null` equals one that is absent.
+
+No tolerance covers a tensor's shape or a V2 tensor of integers. V1 has no types, so integers in a
+V1 response count as labels, unless their array also has fractions or a tolerance names their field.
 """
 
 import json

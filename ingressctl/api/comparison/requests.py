@@ -1,4 +1,10 @@
-"""Read and validate the requests of a comparison, one at a time."""
+"""Read and validate the requests of a comparison, one at a time.
+
+If a log has requests of the compared component, those of other components are skipped. A logged
+request that is not JSON, or that asks for a stream, is skipped and counted; in any other input it
+is an error. The report locates a request as `7`, as `rows.jsonl:7` if there are several files, or
+as `1#3` for the third request on line 1.
+"""
 
 import base64
 import csv

@@ -1,4 +1,8 @@
-"""Recognize a retrained model, whose responses differ only in numbers, and find its tolerance."""
+"""Recognize a retrained model, whose responses differ only in numbers, and find its tolerance.
+
+The suggestion is the largest difference, rounded up to one digit. There is none for a change
+between two whole numbers, which may be classes.
+"""
 
 import copy
 import json

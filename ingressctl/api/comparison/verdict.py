@@ -3,6 +3,9 @@
 A request that was not judged, because the stable version failed or the run stopped, could have
 gone either way. The canary passes only if it meets its limits with all of those against it, and
 is rejected only if it misses a limit with all of them in its favor.
+
+The latency limit applies to the canary's median relative to the stable version's, and from 100
+responses also to the P99. A difference of up to 5 ms always passes.
 """
 
 from enum import Enum, auto

@@ -3,6 +3,10 @@
 In ``-f config.yaml -f model.yaml --against old-model.yaml``, the ConfigMap says where both versions
 of the model run. Without it, the baseline would get KServe's defaults, and every URL would seem to
 move. A Git commit borrows nothing, because it is read from the same paths as the input.
+
+The baseline also borrows a ConfigMap if the input adds or edits a service too, and is not another
+version of the baseline's folder. Commands that show only the result, such as `explain`, always
+borrow it.
 """
 
 import os.path

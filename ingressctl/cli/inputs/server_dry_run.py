@@ -1,4 +1,10 @@
-"""Ask a cluster whether it would accept the changed objects, and which defaults it would set."""
+"""Ask a cluster whether it would accept the changed objects, and which defaults it would set.
+
+The built-in rules apply instead without the permission to create or patch the object, if the
+namespace does not exist yet, if a webhook fails, or if the input also edits KServe's or Knative's
+configuration. The cluster's warnings become IC1311, unless they repeat one of the preview's own
+findings.
+"""
 
 from __future__ import annotations
 

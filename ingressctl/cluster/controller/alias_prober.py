@@ -2,6 +2,11 @@
 
 The gateway answers the probe itself, so a model's health cannot move the alias, and no gate or
 autoscaler counts it. Only until an alias has passed once is a request sent on to the model.
+
+After `THRESHOLD` failures in a row the alias falls back, and after as many successes it returns.
+The annotation's value "gateway" overrides a 403 or a timeout, which may apply only to the
+controller. If the controller cannot reach the gateway, or a model that is private or has a login, a
+new alias falls back until the annotation is "true".
 """
 
 import asyncio

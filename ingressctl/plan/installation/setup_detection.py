@@ -2,6 +2,11 @@
 
 The controllers' Deployments are the best evidence. A tenant may not see them, and the dump of a
 namespace lacks them, so what the controllers have written to the services counts next.
+
+While ingressctl is installed as a dry run, KServe still writes the routes, so the set-up is KServe
+alone. It also is once KServe has rewritten the routes after a return to it. Its configuration is
+then the `inferenceservice-config` in the namespace of its Deployment, and a copy elsewhere draws
+IC1171.
 """
 
 import re

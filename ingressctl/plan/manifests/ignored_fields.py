@@ -2,6 +2,8 @@
 
 That is `spec.ignore` of a Flux Kustomization, or `ignoreDifferences` of an Argo CD Application with
 the sync option RespectIgnoreDifferences. Both set such a field only when they create the object.
+
+Of Argo CD's rules, only JSON pointers and jq expressions that are plain paths are read.
 """
 
 import fnmatch

@@ -2,6 +2,23 @@
 
 Each sets the manifest's fields, removes those that it applied before and the manifest now omits,
 and leaves the rest alone. Server-side apply also leaves a field that has a second owner.
+
+Whether a field that the manifest omits is removed depends on how the object was last applied:
+
+- With `kubectl apply` or Argo CD, it is if the annotation `last-applied-configuration` has it.
+- With server-side apply or Helm 4, it is if the applier is its only owner in `managedFields`.
+- With a Flux Kustomization, it is if only Flux or kubectl owns it. With
+  `kustomize.toolkit.fluxcd.io/ssa: Merge`, only Flux may own it, and with `IfNotPresent` or
+  `Ignore`, nothing is applied.
+- With Helm 3, it is if Helm owns it. Helm also removes another writer's field if the previous chart
+  had it, which the object does not show.
+- After `kubectl create`, it never is.
+
+If an object has neither record, the manifest replaces it. So does a manifest with a `uid`, as in
+`kubectl edit`. The labels and annotations that Helm, Flux and Argo CD add are kept. If the manifest
+sets a field that another writer has changed, the prediction has the manifest's value, and a notice
+says when that is an assumption: server-side apply must force the conflict, and Helm 3 resets a
+field of a custom resource only if its value in the chart changes.
 """
 
 from collections.abc import Iterator, Mapping

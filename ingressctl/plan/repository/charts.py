@@ -2,6 +2,20 @@
 
 Helm never sees the repository. Local dependencies are placed inside the copy, and those that would
 have to be downloaded are recorded, so that the rest of the chart can still be rendered.
+
+What a chart is rendered with depends on what names it:
+
+- An Application: its destination namespace, and its `releaseName`, `valueFiles` (also patterns),
+  `values`, `valuesObject`, `parameters`, `fileParameters`, `kubeVersion` and `apiVersions`.
+- A HelmRelease with a GitRepository: its namespace, `releaseName`, `valuesFiles`, `values`,
+  `commonMetadata`, the `patches` and `images` of `postRenderers`, and the ConfigMaps of its
+  namespace in `valuesFrom`. Secrets are left out, with a notice.
+- `helmCharts` in a kustomization: the settings of that entry.
+- Nothing: its default values, under its own name and in the namespace of `-n`. A change to another
+  values file for it is not checked.
+
+`.Capabilities` has the routing APIs of Kubernetes, KServe, Knative, Istio and Gateway API, and
+`values.schema.json` is not applied.
 """
 
 import json

@@ -1,6 +1,22 @@
 """Read the objects that deploy a path of a repository: Kustomization, HelmRelease, Application.
 
 Every setting is applied, is known to leave the objects alone, or keeps a change from being checked.
+
+These settings keep the following from being checked, if it may affect a model:
+
+- Any other field of a deployer or HelmRelease, such as a plugin, or the `selector` of a generator
+  that is nested or reads clusters: every change to the path or chart. Its objects are left out,
+  with a notice.
+- A variable of Argo CD other than the Application's name, namespace, project and source; values
+  from another repository; `upgrade.preserveValues`; a `targetPath` that competes with another
+  value: every change to the path or chart.
+- `lookup`, or a computed capability test, in a template that may write a routing object: every
+  change to the chart.
+- A test for a named API, for the Kubernetes version or for an upgrade: a change to an object that
+  depends on the answer. Helm renders the chart for each answer.
+- `targetRevision`, `tagPrefix`, `managedNamespaceMetadata`, `storageNamespace`, another generator,
+  a Secret with variables or values, another path's patch of such a ConfigMap, or a hook annotation:
+  an edit of that setting.
 """
 
 import re

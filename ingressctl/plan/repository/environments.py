@@ -4,6 +4,10 @@ Directories are environments if they define the same routing object differently,
 cannot be deployed to one cluster. An environment is named after the path components that tell
 them apart. A path without any such component belongs to every environment. Destination clusters,
 and the folders directly below ``clusters``, are environments too.
+
+Two definitions of one object that share no kustomize base are separate environments only in
+directories such as `staging` and `prod`, or directly below `overlays`, `envs`, `environments` or
+`clusters`. Otherwise they are duplicates, which are reported if they concern a model (IC1502).
 """
 
 import re

@@ -2,6 +2,9 @@
 
 The Git remote decides if a deployer names it. Mirrors and forks have other URLs, so otherwise the
 evidence is Flux's bootstrap source, and then the number of paths that exist here.
+
+Another URL may be a former name of this repository. Its path is followed too, with a notice, if
+that has routing objects here and no other deployer names it.
 """
 
 import os.path

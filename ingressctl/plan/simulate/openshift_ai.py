@@ -2,6 +2,9 @@
 
 Its own controller keeps an OpenShift Route for each service that is labeled `exposed`, and an
 annotation puts a proxy that requires a token into the model's pods.
+
+The host of a new Route is predicted only if another model's Route shows the router's domain. An
+edit of the annotation is reported as not checked.
 """
 
 from collections.abc import Iterable

@@ -3,6 +3,9 @@
 Gateway API has no direct response, so a refusal is usually a rule without backends. kgateway
 reports such a route as failed, and Linkerd sends the request to the parent Service. Both implement
 redirects, so there a refusal redirects to a host that cannot exist.
+
+A rule without backends gives status 500, with the reason in the header `X-Ingressctl-Error`. Istio
+1.30 returns 404, and Kong and Traefik 503. Some gateways omit the header.
 """
 
 from ingressctl.api.records import replace

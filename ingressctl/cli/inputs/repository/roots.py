@@ -5,6 +5,18 @@ a deployer is an object that deploys other units: a Flux Kustomization or an Arg
 
 A root is applied by a person or a bootstrap tool. Unless the user declares the roots, they are
 Flux's bootstrap and the Kustomizations and Applications that nothing else deploys.
+
+Flux's bootstrap is a Kustomization `flux-system` that deploys its own folder. The other folders
+directly below the same `clusters/` are roots too, and any other Kustomization must be reached from
+them. If a change removes a deployer from the one that created it, it counts as pruned, not as a new
+root.
+
+If the repository has deployers, nothing below `docs`, `examples` or `samples` is a root. Folders
+named `tests`, `testdata` or `fixtures` are read only if a root reaches them.
+
+Sometimes the deployers themselves are unknown, for example because a plugin or a chart without a
+release writes them. The files that no known deployer reaches are then read too, but a deployed
+definition of the same object wins.
 """
 
 import os.path

@@ -1,4 +1,11 @@
-"""Run one comparison: warm both sides up, send each request to both, and measure the noise."""
+"""Run one comparison: warm both sides up, send each request to both, and measure the noise.
+
+The first request is also sent as a warm-up, which is not counted. While a version does not respond
+or returns 502, 503 or 504, it gets more attempts, and the other version is kept from scaling to
+zero. If the warm-up fails, or a version answers only 401 or 403, the result is inconclusive. If
+answers differ, some of those requests are sent to the stable version twice more, which shows how
+often it repeats its own answer.
+"""
 
 import asyncio
 from collections import deque

@@ -1,4 +1,14 @@
-"""Handle the annotations that send traffic to a canary regardless of its weight in the spec."""
+"""Handle the annotations that send traffic to a canary regardless of its weight in the spec.
+
+Each action treats these annotations as follows:
+
+- Under a plan, `set` fails for the plan's canary, unless the plan is ignored. `promote` removes the
+  plan if it would still control traffic, but keeps it in a Knative-mode manifest. `abort` removes
+  it, except beside KServe in Knative mode. If the plan returns, the model stays rolled back.
+- With external weights, `set` fails and `promote` keeps the annotation. `abort` removes it, and
+  other canaries get the lower of their live weight and the spec's.
+- `promote` and `abort` remove the canary from `ingressctl.dev/mirror`.
+"""
 
 import re
 from collections.abc import Collection

@@ -1,4 +1,8 @@
-"""Report whether an edit of a graph has reached all its routers."""
+"""Report whether an edit of a graph has reached all its routers.
+
+Release 0.13.0 keeps no record of what a graph's old routers call. After an upgrade during an edit
+that is less than two minutes old, the graph therefore refuses all tags until they are replaced.
+"""
 
 from ingressctl.api.observed_generation import is_observed, is_outdated
 from ingressctl.api.refs import Raw

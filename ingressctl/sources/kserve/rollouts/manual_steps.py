@@ -1,6 +1,11 @@
 """Treat a weight in the spec as a step that never ends, so that `sizing` applies without a plan.
 
 Between two reconciles, an idle progress keeps the sizes.
+
+If the stable version has given up pods, a lower weight, a revert or a removed canary returns the
+traffic as those pods return. `canary abort` does not wait, and marks its edit with the annotation
+`ingressctl.dev/aborted-generation`. In Knative mode, sizing applies only to the predictor, and only
+once the load takes more than `minReplicas` or a pod lacks room.
 """
 
 from ingressctl.api.annotations.keys import ABORTED_GENERATION

@@ -4,6 +4,10 @@ DNS directs only new connections, and a busy client never opens one. So the alia
 of a move until no cache has its old target, and the pods of each known caller have been replaced
 since. KServe undoes an edit of a Deployment, so the annotation that replaces them goes into the
 caller's InferenceService or InferenceGraph.
+
+Pods whose connections reach an outdated version or a failing gateway are also replaced at once. If
+that gateway fails the probe, the service is unready (`AliasFailing`) until the move is complete.
+Neither happens if the gateway has no pods, because its connections have closed.
 """
 
 from collections.abc import Iterable, Iterator

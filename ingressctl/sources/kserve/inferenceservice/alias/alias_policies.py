@@ -3,6 +3,21 @@
 Any pod that reaches the local gateway can call the alias, and the predictor then sees the gateway
 as its client. So a policy that tells clients apart rules the alias out, and so does one whose
 effect is unknown. A NetworkPolicy does not, if the model has a public host without a login.
+
+A *login* is API keys, a JWT, or a SecurityPolicy or AuthorizationPolicy at the model's public
+gateway. The alias falls back if:
+
+- A NetworkPolicy may stop the calls to or from the gateway.
+- A NetworkPolicy limits the clients of a model that is private or has a login.
+- An AuthorizationPolicy may deny the calls, the predictor has a `STRICT` PeerAuthentication or a
+  Linkerd or Kuma sidecar, or the service has `ingressctl.dev/protect-in-cluster`.
+- The alias is new, and the controller cannot list these policies, or an egress policy admits the
+  gateway but not a model that is private or has a login.
+
+The gateway keeps the route for open connections, unless the annotation is "false". A route that is
+public closes at once. One that bypasses a login or a mesh's policy closes once the known callers
+have left, within five minutes. So does one that bypasses a private model's NetworkPolicy, if the
+gateway ends its connections, as the built-in one and the chart's Envoy Gateway do.
 """
 
 from collections.abc import Iterator, Mapping, Sequence

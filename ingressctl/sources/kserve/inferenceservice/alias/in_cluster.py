@@ -8,6 +8,11 @@ share. Its callers stay, and so does the gateway's route, at which some have ope
 
 A caller whose proxy applies a mesh's routes does not have to move. Where the namespace shows such
 proxies, the predictor's own Service therefore gets a weighted route too.
+
+That route splits the first REST port and the first gRPC port. There is none for headless Services,
+or if `istio.io/ingress-use-waypoint` would make the waypoint split the gateway's requests again.
+Nor is there one if an explainer has a proxy, unless the owner sets the annotation. With headless
+Services, the alias falls back through the Service `NAME-clusterip`.
 """
 
 from collections.abc import Mapping

@@ -1,4 +1,8 @@
-"""Compute the traffic weights of the stable predictor and canaries in Standard mode."""
+"""Compute the traffic weights of the stable predictor and canaries in Standard mode.
+
+A canary also gets no traffic if its Service or Deployment is being deleted or belongs to another
+owner (IC3001). The rest of the service is still reconciled.
+"""
 
 from collections.abc import Iterator
 

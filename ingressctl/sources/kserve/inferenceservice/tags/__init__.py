@@ -9,4 +9,11 @@
 | `sole_version` | The version that has all untagged traffic, whose tag passes any caller |
 | `graphs` | The same for all steps of a graph |
 | `direct_routes` | How pods reach the tags of a private service without a gateway |
+
+For a graph, ingressctl's router refuses a tag itself, with status 400, so this also covers a
+private or Knative-mode graph. The allowed tags are part of its mounted graph
+(`cluster.controller.router_refresh`). The graph's route refuses the tag instead if the router is
+KServe's, if `router.graphSource` is `Argument`, if the tag of the router's image is not the
+controller's version, and after an upgrade until the earlier routers are gone. A service without a
+canary ignores the tags of a graph's other steps at its in-cluster hosts.
 """

@@ -5,6 +5,10 @@ feature is not needed. Only tags in the status are routed, because Knative serve
 
 While the predictor has several revisions, a tag means one of those, also at the transformer and the
 explainer. Otherwise it selects a revision of the component that receives the request.
+
+The header works on the service's hosts and path routes without Knative's
+`tag-header-based-routing`. Where ingressctl replaces Knative Serving, it works on the predictor's
+hosts too. Only the service's responses to requests with this header have `X-Ingressctl-Variant`.
 """
 
 from collections.abc import Iterable, Iterator

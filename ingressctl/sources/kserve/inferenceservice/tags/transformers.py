@@ -3,6 +3,10 @@
 That takes two things. The transformer must copy the header into its calls, which KServe's SDK does
 not do, so its container declares it in PROPAGATE_HEADERS, as a graph's router does. And those calls
 must pass a route that reads the header: the alias, or in Standard mode also a mesh's route.
+
+A transformer counts as forwarding the header only once its last earlier pod has been replaced. A
+Knative-mode service gets the alias when its transformer's `--predictor_host` names it. If the
+transformer has a canary too, the tag selects that revision of both components.
 """
 
 from ingressctl.api import calls

@@ -4,6 +4,10 @@ Kubernetes sends SIGTERM before every gateway has stopped routing to a pod, and 
 later. So each container gets a preStop delay, and the pod a grace period that covers the route's
 timeout. These defaults never replace a pod themselves: an existing template gets them, or their
 new values, with its next rollout.
+
+The delay needs Kubernetes 1.30. The period is the component's `timeout`, but at least 60 s, plus
+the hook's sleep. It is at least 600 s if the service lists models or has `timeout: 0`. The
+predictor takes the longest `timeout` of all components.
 """
 
 from ingressctl.api.formats.mappings import get_mapping, list_items

@@ -7,6 +7,11 @@ After the handover the canary is listed as not ready until its Deployment is del
 regains traffic nor is mistaken for a former predictor. A canary that is removed without a promotion
 enters that state at once. A promoted canary that stays in the spec, perhaps with the next model,
 keeps its pods and its weight in the same way.
+
+After a promotion in place, the traffic moves when the predictor has no old pods, and three quarters
+of its new ones. If it still lacks room after `HANDOVER_SECONDS`, `promotion_room` takes over. After
+a promotion by name, the traffic moves when the predictor has all of its pods, or three quarters
+after that time. If a rollout stalls, both versions keep serving.
 """
 
 from collections.abc import Container, Iterable, Iterator

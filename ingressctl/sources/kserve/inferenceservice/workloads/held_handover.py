@@ -2,6 +2,10 @@
 
 A promoted canary keeps its weight until the predictor's pods have its model. Any other one loses
 its weight at once. `api.kserve.held_canaries` describes the hold.
+
+The entry is removed when the gateways have the new route. One that was not promoted waits at most
+`MAX_DRAIN_SECONDS` beyond the settle time. KServe subtracts a canary's pods from the predictor's
+`minReplicas`, and gives them back only when the entry is gone.
 """
 
 from datetime import datetime

@@ -2,6 +2,18 @@
 
 Canaries take no load off the stable predictor for such traffic, so it gives up no pod to them.
 Only callers that can be derived from the cluster's objects are found.
+
+The condition `CanaryBypassed` has one of these reasons. For the first three, the predictor keeps
+all its pods.
+
+- `NoCallerIsSplit`: no known caller is split, as with an Ingress. The status lists the one version
+  that serves, the webhook refuses a higher share, and `canary promote` refuses a canary that has a
+  share.
+- `CallersMoving`: the callers have yet to follow the alias to the gateway. `ingressctl wait` waits
+  for them.
+- `CallersNotSplit`: some known callers reach only one version.
+- `AddressNotSplit`: the public hosts are split, but `status.address` is not.
+- `ExplainerUsesStable`: explanations come from the stable model.
 """
 
 from collections.abc import Iterator

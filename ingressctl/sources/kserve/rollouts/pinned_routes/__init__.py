@@ -12,4 +12,10 @@ KServe asks Knative to send all traffic to the latest revision. The controller o
 `revisions` observes, `history` and `phase` decide, and `pinning` writes. `admission` refuses the
 edits that no pin can hold back. The steps, the comparison and the record of models are those of
 every other rollout.
+
+A plan adds no host, but a service that had the host `prev` before its Route was pinned keeps it. A
+revision that starts briefly asks for all of its `minReplicas`. Lowering a transformer's own
+`canaryTrafficPercent` gives no earlier revision the traffic back, so the user must revert the
+transformer. ``release-rollouts --outage`` keeps the webhook of the pins for the controller's
+return.
 """

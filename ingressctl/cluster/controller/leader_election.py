@@ -4,6 +4,9 @@ The official client's implementation never releases its Lease, relies on the wal
 after a failed request, so it is not used. `is_leader` expires without any task running: it is true
 only for a period after each renewal that is shorter than the lease duration. A timer reports the
 expiry without waiting for a pending renewal, so that in-flight writes are aborted in time.
+
+Controllers with different scopes each need their own `--lease-namespace`, which the chart sets.
+Otherwise they compete for one Lease, and only the winner writes.
 """
 
 import asyncio

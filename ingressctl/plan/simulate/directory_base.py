@@ -3,6 +3,9 @@
 Such a directory has no generated objects and no status, so both are added as a cluster would have
 stored them. Routes already in the directory are kept, and unowned ones are adopted by the service
 that would generate them. Objects exported from a cluster (with a UID or status) are not changed.
+
+Revisions are numbered from 00001. A service with a `canaryTrafficPercent` below 100 is assumed to
+have an earlier, stable revision, whose model is unknown.
 """
 
 from collections.abc import Collection, Iterable, Iterator, Mapping

@@ -3,6 +3,9 @@
 An update is denied only for the violations that it introduces or touches. The others are warnings,
 so that an object which was stored before a rule applied can still be labelled, repaired in steps
 and deleted.
+
+A broken ConfigMap can be repaired one key at a time. Meanwhile, objects are checked against the
+last valid configuration, or without one admitted with a warning.
 """
 
 import re

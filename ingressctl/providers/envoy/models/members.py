@@ -1,4 +1,8 @@
-"""Configure the routes of a service that the model host hands requests to."""
+"""Configure the routes of a service that the model host hands requests to.
+
+The headers with credentials are removed. A client sends its key with every request, so an open
+model could otherwise collect the keys of other services.
+"""
 
 from envoy.config.core.v3 import base_pb2
 from envoy.config.route.v3 import route_components_pb2 as components

@@ -6,6 +6,11 @@ replace the certificate of another's host.
 
 A gateway certificate that is replaced by one for other names stays in use for the served hosts that
 would be left without a certificate, such as those that the mass-change guard holds.
+
+The owner's certificate comes first, but never for a wildcard host or for the host that all path
+routes share. Next is the first gateway certificate that has the name, or else the one with the
+closest wildcard. The first gateway certificate is the default, also for clients that send no server
+name.
 """
 
 import re

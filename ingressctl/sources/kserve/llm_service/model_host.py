@@ -3,6 +3,10 @@
 Envoy authenticates a request and then sends it to KServe's Gateway, not to the pods, so that the
 endpoint picker stays in the path. Everything follows from the objects that KServe has stored. No
 status is written, so there is no record of what was served either.
+
+The service's status belongs to KServe, so nothing is recorded there. An invalid annotation
+therefore removes the models, and the mass-change guard does not hold them. There is no scale to
+zero. In the token metrics, the label `backend` names the Gateway's Service.
 """
 
 from collections.abc import Iterator

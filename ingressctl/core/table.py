@@ -5,6 +5,9 @@ is then the same for all of them: select the gateway, the most specific host and
 rule. Routes rejected by a listener, namespace policy or missing grant stay in the table with a
 reason for `explain`. Virtual hosts are indexed by gateway and host, and the rules of a large host
 by path and header, so lookup time does not grow with their number.
+
+`explain` evaluates a table without consulting the route model. Its results can therefore be checked
+against a proxy: a test configures a real Envoy with random services and compares the responses.
 """
 
 import re

@@ -1,4 +1,7 @@
-"""Keep a check from passing only because it has guessed the set-up."""
+"""Keep a check from passing only because it has guessed the set-up.
+
+A provider, in the flags or in the ConfigMap, rules out KServe alone.
+"""
 
 from collections.abc import Callable, Iterable, Iterator
 

@@ -3,6 +3,13 @@
 No list of vendors' settings is complete. A setting is therefore harmless only if it is listed here,
 and everything else is doubtful. The names are those of annotations without their prefix, or the
 keys of a controller's ConfigMap.
+
+- A *protective* setting, such as `auth-url`, an address list or Kong's `plugins`, holds back a
+  move, and closes the hosts at a gateway that ignores it.
+- An *internal* one, such as ALB's `scheme: internal`, does the same, but closes no host that
+  already serves.
+- A *doubtful* one holds back a move. A new service gets its route and IC8014.
+- A *harmless* one, such as a timeout or a rate limit, draws IC1165 where a gateway ignores it.
 """
 
 import re

@@ -10,6 +10,8 @@ once each component, and each canary to which it gives a share, has a ready pod.
 changed since, the names, ports and shares may still return, but a plan treats the model as a new
 one. A spec that release 0.14 recorded may return as it was, but its models are not accepted in any
 other spec.
+
+Such an entry does not show a canary's runtime, or whether that canary ever started.
 """
 
 from collections.abc import Mapping

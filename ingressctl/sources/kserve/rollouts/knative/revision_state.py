@@ -4,6 +4,9 @@ A canary gets no share before one of its pods has been ready. If its revision st
 controller sends it `GET /` to start one. A restarted pod looks ready until its readiness probe has
 failed, so the controller waits for the probe's period times its failure threshold, plus 5 s. That
 is 35 s by default.
+
+It loses its share while it has no ready pod, unless it has `minReplicas: 0` and is at zero or
+starts.
 """
 
 from collections.abc import Iterable

@@ -60,4 +60,7 @@ In Standard mode:
 - Untested alias: the callers' previous address, and a mark on the new alias, until the local
   gateway has passed the probe.
 - Port change: a Service that selects its port by name, until the old pods are gone.
+
+The simulator does not reach a transformer that waits for its model, an alias whose callers have yet
+to follow its move, a canary whose endpoints the second hop lacks, or Knative's probe rules.
 """

@@ -1,4 +1,11 @@
-"""Compare the shares that are really served, in total and at each address, with the spec's."""
+"""Compare the shares that are really served, in total and at each address, with the spec's.
+
+A share is `wrong` if it is off by more than a tenth of itself, and chance explains that in fewer
+than one run of 10,000. It is `unsure` if there were too few requests, or if the total is off but
+tags, mirrors, sticky clients, an explainer or a batcher may explain that. A version without any
+request is still `wrong`. If a response does not name its variant, a Standard-mode URL is asked for
+`/metrics`, whose start time identifies the pod.
+"""
 
 from collections import Counter
 from collections.abc import Iterator, Mapping

@@ -2,6 +2,9 @@
 
 Annotations reach a KIngress late or never: not while its Route fails, not from an InferenceService,
 and not through a DomainMapping. So the objects that declare a policy are looked up instead.
+
+If a DomainMapping, Route or KIngress and the service behind it require different keys, all requests
+through it are denied.
 """
 
 from collections.abc import Iterable

@@ -1,4 +1,8 @@
-"""Set, promote or abort the entries of `spec.canary`."""
+"""Set, promote or abort the entries of `spec.canary`.
+
+Where KServe 0.20 runs alone, `set` refuses to give a canary a share, because that release sends it
+no traffic. `abort` and `promote` still work.
+"""
 
 from collections.abc import Collection, Iterator, Mapping
 

@@ -118,7 +118,7 @@ soak-crashes: $(STAMP)
 RELEASE_GROUPS = e2e-upgrade e2e-kserve-history e2e-kserve-history-next e2e-callers e2e-node-upgrade \
     e2e-node e2e-history test-slow e2e-node-restore e2e-node-production e2e-kserve-rollouts e2e-chart \
     e2e-kserve-upgrade e2e-history-envoy-gateway e2e-kserve e2e-kserve-callers e2e-mesh e2e-pins \
-    e2e-kserve-standard e2e-kserve-kourier e2e-controller e2e-conformance
+    e2e-kserve-standard e2e-kserve-kourier e2e-controller e2e-oldest e2e-conformance
 RELEASE_SAMPLES = release-pairs release-verdicts release-histories release-fuzz release-chaos
 JOBS = 3
 .PHONY: release-check $(RELEASE_SAMPLES)
@@ -127,8 +127,6 @@ release-check: $(STAMP) $(TEST_TOOLS)
 
 # A missing tool fails its tests instead of skipping them.
 release-check: export CI = true
-# CI installs an older Kubernetes from conda-forge, so a release is tested on two versions.
-release-check: export INGRESSCTL_E2E_KUBERNETES ?= source
 
 release-pairs: $(STAMP)
 	$(BIN)/python -m e2e.bed build
@@ -166,10 +164,11 @@ check: $(STAMP)
 # Type the README's first commands into a new environment, apart from the tests. Most modules are
 # never imported, so pip need not compile them.
 check-readme:
-	$(PYTHON) -m venv --clear build/readme-venv
-	awk '/^```sh/ {found = 1; next} found && /^```/ {exit} found && !/^make test/' README.md >build/readme.sh
+	rm -rf build/readme-venv && mkdir -p build
+	awk '/^```sh/ {found = 1; next} found && /^```/ {exit} found && !/^make test/' README.md | \
+	    sed 's|~/.venvs/ingressctl|build/readme-venv|g' >build/readme.sh
 	grep -q '^pip install' build/readme.sh
-	PATH="$(abspath build/readme-venv)/bin:$$PATH" PIP_COMPILE=false bash -ex build/readme.sh
+	PIP_COMPILE=false bash -ex build/readme.sh
 	rm -rf build/readme-example
 	build/readme-venv/bin/ingressctl example build/readme-example
 	cd build/readme-example && ../readme-venv/bin/ingressctl check

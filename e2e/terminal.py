@@ -38,7 +38,7 @@ _POST_RENDERER = {
     "name": "move-tmp",
     "version": "1.0.0",
     "runtime": "subprocess",
-    "runtimeConfig": {"platformCommand": [{"command": "sed", "args": [r"s|/tmp\b|/var/tmp|g"]}]},
+    "runtimeConfig": {"platformCommand": [{"command": "move-tmp"}]},
 }
 HELM = 'case $1 in install|upgrade) set -- "$@" --post-renderer=move-tmp; esac\n'
 
@@ -82,6 +82,7 @@ class Terminal:
         for name in ("crds", "examples", "templates"):
             (self.folder / name).symlink_to(ROOT / name)
         self._add_command("kubectl", go_build.ensure_built(programs.KUBECTL))
+        self._add_command("move-tmp", "sed", r"s|/tmp\b|/var/tmp|g")  # Helm 3 runs it directly
         plugin = self.folder / ".local" / "share" / "helm" / "plugins" / "move-tmp"
         plugin.mkdir(parents=True)
         (plugin / "plugin.yaml").write_text(json.dumps(_POST_RENDERER), "utf-8")

@@ -101,6 +101,7 @@ jobs:
           - e2e-node-production
           - e2e-node-restore
           - e2e-node-upgrade
+          - e2e-oldest
           - e2e-pins
           - e2e-rollouts
           - e2e-rollouts-envoy-gateway

@@ -6,6 +6,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from e2e.bed import build_cache, timing
+from e2e.bed.components import SELECTED
 from e2e.bed.prerequisites import UnavailableError
 
 INSTALL_SECONDS = 600
@@ -19,8 +20,8 @@ class Package:
     version: str
 
 
-COREDNS = Package("coredns", "1.8.4")
-TRAEFIK = Package("traefik", "3.7.1")
+COREDNS = Package("coredns", SELECTED["coredns"].version)
+TRAEFIK = Package("traefik", SELECTED["traefik"].version)
 
 ALL = (COREDNS, TRAEFIK)
 

@@ -11,27 +11,25 @@ from typing import Any
 import yaml
 
 from e2e.bed import go_build
+from e2e.bed.components import OLDEST, SELECTED
 from e2e.bed.prerequisites import UnavailableError
 
 FETCH_SECONDS = 300
 
-ARGO_CD = "github.com/argoproj/argo-cd/v3@v3.4.19"
-GATEWAY_API = "sigs.k8s.io/gateway-api@v1.6.3"
-OLDEST_GATEWAY_API = "sigs.k8s.io/gateway-api@v1.4.1"
-ISTIO_API = "istio.io/api@v1.32.0"
-OPENSHIFT_API = "github.com/openshift/api@v0.0.0-20260501191448-a49973eaef53"
-PROMETHEUS_OPERATOR = "github.com/prometheus-operator/prometheus-operator@v0.85.0"
-TRAEFIK = "github.com/traefik/traefik/v3@v3.7.13"
-# This must match tools/istio/go.mod.
-ISTIO = "istio.io/istio@v0.0.0-20260827124520-eed52ebb66ad"
-ENVOY_GATEWAY = "github.com/envoyproxy/gateway@v1.9.1"  # must match tools/istio/go.mod
-# This must match tools/picker/go.mod.
-INFERENCE_EXTENSION = "sigs.k8s.io/gateway-api-inference-extension@v1.5.0"
-# These must match tools/knative/go.mod.
-CONTOUR = "github.com/projectcontour/contour@v1.33.5"
-KNATIVE_SERVING = "knative.dev/serving@v0.48.1"
-KNATIVE_NETWORKING = "knative.dev/networking@v0.0.0-20260120131110-a7cdca238a0d"
-KNATIVE_CACHING = "knative.dev/caching@v0.0.0-20260120130310-f1fc03b7f5ee"
+ARGO_CD = SELECTED["argo-cd"].go_module
+CONTOUR = SELECTED["contour"].go_module
+ENVOY_GATEWAY = SELECTED["envoy-gateway"].go_module
+GATEWAY_API = SELECTED["gateway-api"].go_module
+OLDEST_GATEWAY_API = OLDEST["gateway-api"].go_module
+INFERENCE_EXTENSION = SELECTED["endpoint-picker"].go_module
+ISTIO = SELECTED["istio"].go_module
+ISTIO_API = SELECTED["istio-api"].go_module
+KNATIVE_CACHING = SELECTED["knative-caching"].go_module
+KNATIVE_NETWORKING = SELECTED["knative-networking"].go_module
+KNATIVE_SERVING = SELECTED["knative"].go_module
+OPENSHIFT_API = SELECTED["openshift-api"].go_module
+PROMETHEUS_OPERATOR = SELECTED["prometheus-operator"].go_module
+TRAEFIK = SELECTED["traefik-api"].go_module
 
 ALL = (
     *(GATEWAY_API, ISTIO, ISTIO_API, OPENSHIFT_API, TRAEFIK, ENVOY_GATEWAY, PROMETHEUS_OPERATOR),

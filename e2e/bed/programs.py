@@ -1,23 +1,22 @@
-"""The Go programs of the test cluster, with their modules, packages and linker flags."""
+"""The Go programs of the test cluster, with their modules, packages and linker flags.
 
-import os
+Go reuses a compiled package only if all its imports are the same. The modules therefore require the
+same versions of client-go and its dependencies, which saves several minutes for each of them.
+"""
+
 from dataclasses import dataclass
 
+from e2e.bed.components import IS_OLDEST, SELECTED
 from e2e.bed.conda import Package
 
-BUILDS_KUBERNETES = os.environ.get("INGRESSCTL_E2E_KUBERNETES") == "source"
-"""Whether to compile the latest Kubernetes, instead of installing conda-forge's older one.
-
-Compiling takes as long as all other builds together, so only the release check does it.
-"""
-KUBERNETES = "v1.36.3" if BUILDS_KUBERNETES else "v1.34.3"
+KUBERNETES = f"v{SELECTED['kubernetes'].release_name}"
 
 _VERSION = "k8s.io/component-base/version"
 _KUBERNETES_STAMPS = (
     # Without these clients cannot parse the server's version.
     f"-X {_VERSION}.gitVersion={KUBERNETES}",
     f"-X {_VERSION}.gitMajor=1",
-    f"-X {_VERSION}.gitMinor=36",
+    f"-X {_VERSION}.gitMinor={KUBERNETES.split('.')[1]}",
 )
 
 
@@ -47,12 +46,13 @@ class Program:
         return " ".join(("-s", "-w", *self.stamps))
 
 
-def _select_package(name: str, version: str) -> Package | None:
-    return None if BUILDS_KUBERNETES else Package(name, version)
+def _select_package(name: str, component: str) -> Package | None:
+    """Return the package of the oldest release. conda-forge lacks the current ones."""
+    return Package(name, SELECTED[component].version) if IS_OLDEST else None
 
 
 def _define_kubernetes_program(name: str, package: str = "kubernetes-server") -> Program:
-    prebuilt = _select_package(package, KUBERNETES.removeprefix("v"))
+    prebuilt = _select_package(package, "kubernetes")
     target = f"k8s.io/kubernetes/cmd/{name}"
     return Program(name, "kubernetes", target, _KUBERNETES_STAMPS, prebuilt=prebuilt)
 
@@ -62,22 +62,24 @@ KUBECTL = _define_kubernetes_program("kubectl", "kubernetes-client")
 CONTROLLER_MANAGER = _define_kubernetes_program("kube-controller-manager")
 NODE = tuple(map(_define_kubernetes_program, ("kubelet", "kube-proxy", "kube-scheduler")))
 # Kubernetes' module pins the etcd that it is tested with, and has most of its dependencies. Istio
-# needs another module, because it would upgrade the API server's CEL and server-side apply.
+# needs another module, because it would upgrade the API server's CEL.
 ETCD = Program(
-    "etcd", "kubernetes", "go.etcd.io/etcd/server/v3", prebuilt=_select_package("etcd", "3.4.16")
+    "etcd", "kubernetes", "go.etcd.io/etcd/server/v3", prebuilt=_select_package("etcd", "etcd")
 )
 ISTIOD = Program("pilot-discovery", "istio", "istio.io/istio/pilot/cmd/pilot-discovery")
 ISTIO_AGENT = Program("pilot-agent", "istio", "istio.io/istio/pilot/cmd/pilot-agent")
-# Envoy Gateway shares most of its libraries with Istio, so one module compiles them once.
-ENVOY_GATEWAY = Program("envoy-gateway", "istio", "github.com/envoyproxy/gateway/cmd/envoy-gateway")
+# Envoy Gateway does not compile with the Gateway API that Istio requires.
+ENVOY_GATEWAY = Program(
+    "envoy-gateway", "envoy-gateway", "github.com/envoyproxy/gateway/cmd/envoy-gateway"
+)
 HELM = Program(
-    "helm", "istio", "helm.sh/helm/v4/cmd/helm", prebuilt=Package("kubernetes-helm", "4.2.0")
+    "helm", "helm", "helm.sh/helm/v4/cmd/helm", prebuilt=_select_package("kubernetes-helm", "helm")
 )
 # The endpoint picker needs an older Prometheus library than Istio, so it has a module of its own.
 ENDPOINT_PICKER = Program("epp", "picker", "sigs.k8s.io/gateway-api-inference-extension/cmd/epp")
 
 KNATIVE = tuple(
-    Program(name, "knative", f"knative.dev/serving/cmd/{name}")
+    Program(name, "knative-oldest" if IS_OLDEST else "knative", f"knative.dev/serving/cmd/{name}")
     for name in ("controller", "webhook", "autoscaler", "activator", "queue")
 )
 QUEUE_PROXY = KNATIVE[-1]

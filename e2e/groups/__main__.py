@@ -5,6 +5,7 @@ import os
 import sys
 
 from e2e.addons import kserve
+from e2e.bed import components
 from e2e.bed.prerequisites import UnavailableError
 from e2e.groups import catalog
 
@@ -27,7 +28,9 @@ def main() -> int:
         print(*catalog.BY_NAME, sep="\n")
         return 0
     group = catalog.BY_NAME[args.group]
-    if group.repeats:
+    if group.is_oldest and not components.IS_OLDEST:  # the versions are selected on import
+        os.execve(sys.executable, sys.orig_argv, os.environ | {components.OLDEST_VARIABLE: "1"})
+    if group.repeats and not group.is_oldest:
         kserve.select_next_release()
     try:
         group.prepare()

@@ -25,7 +25,9 @@ class Group:
     layers: tuple[str, ...] = ()
     """If set, the group has only the tests that run on these of their modules' `LAYERS`."""
     repeats: Group | None = None
-    """If set, the group runs that one's tests again, on the next release of KServe."""
+    """If set, the group runs that one's tests again, with other releases."""
+    is_oldest: bool = False
+    """Whether those are the oldest supported ones, and not the next release of KServe."""
 
     def has_module(self, path: Path) -> bool:
         """Return whether a pattern matches the module, which an earlier group may have taken."""
@@ -41,13 +43,15 @@ _UPGRADES = (
     "history/test_upgrade_callers.py",
 )
 _HISTORY = ("history/test_history.py",)
+_MAIN = Group("e2e", ("main/*",), needs.prepare_main)
 _KSERVE_HISTORY = Group(
     "e2e-kserve-history", ("history/test_history_kserve.py",), needs.prepare_kserve
 )
 _KSERVE_GUIDES = ("install/test_tutorial.py", "install/test_canary_guide.py")
 
 GROUPS = (
-    Group("e2e", ("main/*",), needs.prepare_main),
+    _MAIN,
+    replace(_MAIN, name="e2e-oldest", repeats=_MAIN, is_oldest=True),
     _KSERVE_HISTORY,
     replace(_KSERVE_HISTORY, name="e2e-kserve-history-next", repeats=_KSERVE_HISTORY),
     Group("e2e-kserve", _KSERVE_GUIDES, needs.prepare_kserve),

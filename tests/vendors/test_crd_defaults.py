@@ -3,14 +3,15 @@
 import pytest
 import yaml
 
+from e2e.bed import go_modules
 from ingressctl.plan.manifests import crd_defaults
 from ingressctl.reconcile.resources import kinds
 from tests.vendors import modules
 
 CRDS = [
-    (modules.GATEWAY_API, "config/crd/experimental/*.yaml"),
-    (modules.ENVOY_GATEWAY, "charts/gateway-helm/charts/crds/crds/generated/*.yaml"),
-    (modules.ISTIO, "kubernetes/customresourcedefinitions.gen.yaml"),
+    (go_modules.GATEWAY_API, "config/crd/experimental/*.yaml"),
+    (go_modules.ENVOY_GATEWAY, "charts/gateway-helm/charts/crds/crds/generated/*.yaml"),
+    (go_modules.ISTIO_API, "kubernetes/customresourcedefinitions.gen.yaml"),
 ]
 
 

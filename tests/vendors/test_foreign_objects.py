@@ -8,6 +8,7 @@ from random import Random
 import pytest
 import yaml
 
+from e2e.bed import go_modules
 from tests import tiers
 from tests.cli.cli_runner import run
 from tests.cli.objects import POD, build
@@ -16,11 +17,11 @@ from tests.vendors import generator, modules
 SEEDS = range(int(os.environ.get("INGRESSCTL_FUZZ", "300")) // 100)
 GATEWAY_API = "config/crd/experimental/gateway.networking.k8s.io_"
 VENDORS = {
-    "contour": (modules.CONTOUR, "examples/contour/01-crds.yaml"),
-    "gateway-api": (modules.GATEWAY_API, f"{GATEWAY_API}*.yaml"),
-    "istio": (modules.ISTIO, "kubernetes/customresourcedefinitions.gen.yaml"),
-    "openshift": (modules.OPENSHIFT, "route/v1/zz_generated.crd-manifests/routes.crd.yaml"),
-    "traefik": (modules.TRAEFIK, "integration/fixtures/k8s/01-traefik-crd.yml"),
+    "contour": (go_modules.CONTOUR, "examples/contour/01-crds.yaml"),
+    "gateway-api": (go_modules.GATEWAY_API, f"{GATEWAY_API}*.yaml"),
+    "istio": (go_modules.ISTIO_API, "kubernetes/customresourcedefinitions.gen.yaml"),
+    "openshift": (go_modules.OPENSHIFT_API, "route/v1/zz_generated.crd-manifests/routes.crd.yaml"),
+    "traefik": (go_modules.TRAEFIK, "integration/fixtures/k8s/01-traefik-crd.yml"),
 }
 PRIVATE = {"networking.knative.dev/visibility": "cluster-local"}
 BACKEND = build("v1", "Service", "wiki", {"ports": [{"name": "main", "port": 80}]})

@@ -5,6 +5,7 @@ from urllib.parse import urlsplit
 
 import pytest
 
+from e2e.bed import components
 from ingressctl.api.schemas import route_fields, unknown_fields
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Snapshot
@@ -14,7 +15,7 @@ from tests import tiers
 from tests.unit.providers.objects import objects
 from tests.vendors import go_expectations, modules
 
-MODULE = "sigs.k8s.io/gateway-api/conformance@v1.6.0"
+MODULE = components.CURRENT["gateway-api-conformance"].go_module
 DEFAULT_PORTS = {"http": 80, "https": 443}
 COMPUTED = ("httproute-https-listener", "httproute-retry", "httproute-service-types")
 """Tests that build their requests at run time."""

@@ -10,6 +10,7 @@ from functools import cache
 import jsonschema
 import pytest
 
+from e2e.bed import go_modules
 from ingressctl.api.refs import ref_of
 from ingressctl.finding_codes import codes
 from tests import random_configurations, tiers
@@ -17,9 +18,9 @@ from tests.vendors import generator, modules
 
 SEEDS = range(int(os.environ.get("INGRESSCTL_FUZZ", "300")) // 2)
 CRDS = {
-    "contour": (modules.CONTOUR, "examples/contour/01-crds.yaml"),
-    "gateway_api": (modules.GATEWAY_API, "config/crd/standard/*_[hr]*.yaml"),
-    "istio": (modules.ISTIO, "kubernetes/customresourcedefinitions.gen.yaml"),
+    "contour": (go_modules.CONTOUR, "examples/contour/01-crds.yaml"),
+    "gateway_api": (go_modules.GATEWAY_API, "config/crd/standard/*_[hr]*.yaml"),
+    "istio": (go_modules.ISTIO_API, "kubernetes/customresourcedefinitions.gen.yaml"),
 }
 REJECTIONS = (codes.ROUTE_EXCEEDS_LIMIT, codes.KINGRESS_CANNOT_BE_SERVED)
 

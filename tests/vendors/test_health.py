@@ -13,6 +13,7 @@ from random import Random
 import pytest
 import yaml
 
+from e2e.bed import go_modules
 from ingressctl.api.kserve import rollouts
 from ingressctl.api.refs import Ref, ref_of
 from ingressctl.core.kinds import COLLECTOR, DEPLOYMENT
@@ -52,7 +53,7 @@ RUNTIME = objects.obj(
 @pytest.fixture(scope="module")
 def judge(tmp_path_factory):
     """Return a function that gives an object's kstatus, built-in and documented health."""
-    rules = modules.folder(modules.ARGO_CD) / "resource_customizations/serving.kserve.io"
+    rules = modules.folder(go_modules.ARGO_CD) / "resource_customizations/serving.kserve.io"
     section = GUIDE.read_text().partition("\n## Argo CD\n")[2]
     overrides = yaml.safe_load(re.search(r"```yaml\n(.*?)```", section, re.DOTALL)[1])
     program = tmp_path_factory.mktemp("health") / "health"

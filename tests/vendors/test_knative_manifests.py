@@ -3,6 +3,7 @@
 import pytest
 import yaml
 
+from e2e.bed import go_modules
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Snapshot
 from ingressctl.plan.checks import inputs
@@ -13,8 +14,8 @@ from tests.vendors import generator, modules
 
 def list_manifests(serving_pattern, networking_pattern):
     return [
-        *modules.folder(modules.KNATIVE_SERVING).glob(serving_pattern),
-        *modules.folder(modules.KNATIVE_NETWORKING).glob(networking_pattern),
+        *modules.folder(go_modules.KNATIVE_SERVING).glob(serving_pattern),
+        *modules.folder(go_modules.KNATIVE_NETWORKING).glob(networking_pattern),
     ]
 
 

@@ -8,6 +8,7 @@ import jsonschema
 import pytest
 import yaml
 
+from e2e.bed import go_modules
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw
 from ingressctl.cli import templates
@@ -17,8 +18,8 @@ from tests.unit.providers import routes
 from tests.vendors import modules
 
 CRDS = {
-    "openshift": (modules.OPENSHIFT, "route/v1/zz_generated.crd-manifests/routes.crd.yaml"),
-    "traefik": (modules.TRAEFIK, "integration/fixtures/k8s/01-traefik-crd.yml"),
+    "openshift": (go_modules.OPENSHIFT_API, "route/v1/zz_generated.crd-manifests/routes.crd.yaml"),
+    "traefik": (go_modules.TRAEFIK, "integration/fixtures/k8s/01-traefik-crd.yml"),
 }
 
 

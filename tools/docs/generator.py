@@ -23,7 +23,14 @@ from pathlib import Path
 from ingressctl.cli import plugins, reference
 from ingressctl.plan import doc_tables
 from ingressctl.plan.manifests import yaml_writer
-from tools.docs import chart_roles, code_links, finding_reference, mode_column, release_table
+from tools.docs import (
+    chart_roles,
+    code_links,
+    finding_reference,
+    mode_column,
+    release_table,
+    version_table,
+)
 
 ROOT = Path(__file__).resolve().parents[2]
 PAGE_PATTERNS = ("*.md", "docs/**/*.md", "examples/*.md", "benchmarks/*.md", "e2e/**/*.md")
@@ -44,6 +51,7 @@ TABLES = {
     "providers": lambda: doc_tables.format_providers(plugins.load_providers()),
     "rbac": lambda: doc_tables.format_roles(plugins.load_providers()),
     "switches": doc_tables.format_switches,
+    "versions": version_table.format_versions,
 }
 
 

@@ -17,8 +17,16 @@ from tests.vendors import go_expectations, modules
 
 MODULE = components.CURRENT["gateway-api-conformance"].go_module
 DEFAULT_PORTS = {"http": 80, "https": 443}
-COMPUTED = ("httproute-https-listener", "httproute-retry", "httproute-service-types")
-"""Tests that build their requests at run time."""
+COMPUTED = (
+    "httproute-external-auth-forward-body-limit",
+    "httproute-https-listener",
+    "httproute-multiple-routes-attachment-same-hostname-intersection",
+    "httproute-retry",
+    "httproute-service-types",
+)
+"""Tests that build their requests or routes at run time."""
+REJECTED_BY_ISTIO = "httproute-backend-url-rewrite"
+"""Istio does not claim this feature, and drops the rules that use it."""
 
 
 @pytest.fixture(scope="module")
@@ -75,8 +83,8 @@ def check_expectation(expected, attempt):
     assert leaf.branch.backend.startswith(backend)
     assert len(attempt.mirrors) == len(expected.get("MirroredTo", ()))
     forwarded = expected.get("ExpectedRequest", {})
-    fields = forwarded.get("Request", expected["Request"])
-    assert fields.get("Path", "") in ("", attempt.answer.path)
+    fields = forwarded or expected["Request"]
+    assert fields.get("Path", "") in ("", attempt.answer.for_backend(0).path)
     assert fields.get("Host", "") in ("", leaf.branch.host)
     assert lower_keys(fields.get("Headers", {})).items() <= leaf.branch.headers.items()
     assert not {name.lower() for name in forwarded.get("AbsentHeaders", ())} & {
@@ -109,12 +117,14 @@ def test_request_expectations(root, class_name):
             continue
         for expected, attempt in iter_attempts(path, base, class_name):
             total += 1
+            if (class_name, path.stem) == ("istio", REJECTED_BY_ISTIO):
+                expected["Response"] = {"StatusCode": 404}
             try:
                 check_expectation(expected, attempt)
             except AssertionError as error:
                 failures.append(f"{path.stem} {expected['Request']}: {error}")
     assert not failures, "\n".join([f"{total - len(failures)} of {total} agree", *failures])
-    assert total == 280
+    assert total == 284
 
 
 def test_valid_routes_have_no_unknown_fields(root):

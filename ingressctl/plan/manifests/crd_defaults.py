@@ -16,6 +16,7 @@ _ANY_PATH = {"type": "PathPrefix", "value": "/"}
 
 _GATEWAY_API: Defaults = {
     "allowedRoutes": ({"namespaces": _SAME_NAMESPACE},),
+    "attempts": (1,),
     "denominator": (100,),
     "from": ("Same", "None"),
     "group": ("", _GATEWAY_GROUP),
@@ -25,7 +26,7 @@ _GATEWAY_API: Defaults = {
     "maxAge": (5,),
     "mode": ("AllowValidOnly", "Terminate"),
     "namespaces": (_SAME_NAMESPACE, {"from": "None"}),
-    "path": (_ANY_PATH,),
+    "path": (_ANY_PATH, "/"),
     "rules": ([{"matches": [{"path": _ANY_PATH}]}],),
     "statusCode": (302,),
     "type": ("Cookie", "Exact", "IPAddress", "PathPrefix"),
@@ -43,6 +44,7 @@ _ENVOY_GATEWAY: Defaults = {
     **dict.fromkeys(("healthyThreshold", "maxAcceptPerSocketEvent", "weight"), (1,)),
     **dict.fromkeys(("denominator", "percentage"), (100,)),
     **dict.fromkeys(("name", "service"), ("",)),
+    "action": ("Add",),
     "baseEjectionTime": ("30s",),
     "cacheDuration": ("300s",),
     "externalTrafficPolicy": ("Local",),
@@ -56,10 +58,11 @@ _ENVOY_GATEWAY: Defaults = {
     "level": ({"default": "warn"},),
     "logging": ({"level": {"default": "warn"}},),
     "maxEjectionPercent": (10,),
+    "mode": ("BufferAndLimit",),
     "numRetries": (2,),
     "pool": ("rbd",),
     "port": (4317,),
-    "protocol": ("TCP",),
+    "protocol": ("Auto", "TCP"),
     "refreshToken": (True,),
     "statusCode": (302,),
     "storageMode": ("ThinProvisioned",),
@@ -74,6 +77,7 @@ _ENVOY_GATEWAY: Defaults = {
     "validationType": ("Strict",),
     "value": ("/",),
     "valueType": ("String",),
+    "vmSharingScope": ("Policy",),
 }
 BY_GROUP: Mapping[str, Defaults] = {
     _GATEWAY_GROUP: _GATEWAY_API,

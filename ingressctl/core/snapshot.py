@@ -362,6 +362,24 @@ class Reader:
         results = map(projection, self._list(kind, namespace, labels, projection))
         return tuple(result for result in results if result is not None)
 
+    def index_all[T](
+        self,
+        kind: Kind,
+        namespace: str | None,
+        projection: Projection[object],
+        build: Callable[[tuple[Raw, ...]], T],
+    ) -> T:
+        """Return an index of the stored objects of a kind, which is built once until one changes.
+
+        The lookup is that of `project_all`, so the caller may use only what `projection` returns.
+        """
+        stored = Reader(self.snapshot, self.settings, providers={})
+        key = (build, kind, namespace)
+        index = stored.derived(key, lambda reader: build(reader.list(kind, namespace)))
+        found = self.snapshot.has_any(kind, namespace)
+        self.lookups[Lookup("list", (*kind, namespace, ()), found, projection)] = None
+        return index
+
     def exists(self, ref: Ref) -> bool:
         """Return whether the object exists, without depending on its content."""
         found = self._front.get(ref) is not None or self.snapshot.get(ref) is not None

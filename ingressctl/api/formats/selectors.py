@@ -22,7 +22,7 @@ class InvalidSelectorError(ValueError):
     """The text is not a valid label selector."""
 
 
-class _Requirement(Record):
+class Requirement(Record):
     """One term of a selector. If `values` is None, it tests only that the key exists.
 
     A negated term also matches when the key is absent.
@@ -33,6 +33,7 @@ class _Requirement(Record):
     negated: bool
 
     def matches(self, labels: Mapping[str, str]) -> bool:
+        """Return whether the labels satisfy the term."""
         if self.values is None:
             return (self.key in labels) != self.negated
         return (labels.get(self.key) in self.values) != self.negated
@@ -41,7 +42,7 @@ class _Requirement(Record):
 class Selector(Record):
     """A set of requirements that must all match. An empty selector matches everything."""
 
-    terms: tuple[_Requirement, ...] = ()
+    terms: tuple[Requirement, ...] = ()
 
     def selects(self, labels: Mapping[str, str]) -> bool:
         """Return whether the labels satisfy every requirement."""
@@ -72,11 +73,11 @@ class LabelSelector(msgspec.Struct, frozen=True, rename="camel", forbid_unknown_
     def compile(self) -> Selector:
         """Return the equivalent selector."""
         labels = (
-            _Requirement(key, frozenset({value}), negated=False)
+            Requirement(key, frozenset({value}), negated=False)
             for key, value in (self.match_labels or {}).items()
         )
         expressions = (
-            _Requirement(item.key, item.values or None, item.operator in ("NotIn", "DoesNotExist"))
+            Requirement(item.key, item.values or None, item.operator in ("NotIn", "DoesNotExist"))
             for item in self.match_expressions or ()
         )
         return Selector((*labels, *expressions))
@@ -96,14 +97,12 @@ def parse(text: str) -> Selector:
     return Selector(tuple(terms))
 
 
-def _parse_requirement(found: re.Match[str]) -> _Requirement:
+def _parse_requirement(found: re.Match[str]) -> Requirement:
     if found["absent"]:
-        return _Requirement(found["absent"], None, negated=True)
+        return Requirement(found["absent"], None, negated=True)
     if found["sign"]:
-        return _Requirement(
-            found["key"], frozenset({found["value"]}), negated=found["sign"] == "!="
-        )
+        return Requirement(found["key"], frozenset({found["value"]}), negated=found["sign"] == "!=")
     if found["word"]:
         values = frozenset(value.strip() for value in found["values"].split(","))
-        return _Requirement(found["key"], values, negated=found["word"] == "notin")
-    return _Requirement(found["key"], None, negated=False)
+        return Requirement(found["key"], values, negated=found["word"] == "notin")
+    return Requirement(found["key"], None, negated=False)

@@ -4,43 +4,32 @@ Files rarely show a gateway's pods or the labels of every Namespace, so each tes
 True, False, or None if it depends on something that the input lacks.
 """
 
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterable, Mapping
+from functools import partial
 from typing import Any
 
-import msgspec
-
-from ingressctl.api.formats.mappings import get_list, get_mapping
-from ingressctl.api.formats.selectors import LabelSelector
 from ingressctl.api.records import Record
-from ingressctl.api.refs import Raw, Ref, ref_of
+from ingressctl.api.refs import Raw, Ref
 from ingressctl.core.kinds import NETWORK_POLICY
 from ingressctl.core.missing_objects import namespace_selectors
 from ingressctl.core.projections import Bound
+from ingressctl.core.routing.policy_index import (
+    Pods,
+    Policy,
+    PolicyIndex,
+    Port,
+    compile_selector,
+    decide,
+    is_known_label,
+    read_policy,
+)
+from ingressctl.core.routing.selector_index import Matches
 from ingressctl.core.snapshot import Reader
 
-_NAME_LABEL = "kubernetes.io/metadata.name"
+_BUILDERS = {side: partial(PolicyIndex, direction=side) for side in ("ingress", "egress")}
 _CERTAINTY = (False, None, True)
-_INJECTED_KEYS = (
-    *("hash", "pod-name", "pod-index", "topology.kubernetes.io/"),
-    *("istio.io/", "gateway-name", "envoyproxy.io/"),
-)
-
-
-class Pods(Record):
-    """The known namespace and labels of a set of pods. An unknown namespace is ""."""
-
-    namespace: str = ""
-    labels: Mapping[str, str] = msgspec.field(default_factory=dict)
-    has_all_labels: bool = False
-    namespace_labels: Mapping[str, str] = msgspec.field(default_factory=dict)
-    """The labels that the platform puts on the namespace."""
-
-
-class Port(Record):
-    """A container port. Its number is 0, and its name None, if that is unknown."""
-
-    number: int = 0
-    name: str | None = None
+_EVERY_POLICY = -1
+"""The set in which every bit is set."""
 
 
 class Verdict(Record):
@@ -59,101 +48,58 @@ def evaluate(client: Pods, server: Pods, port: Port, reader: Reader) -> Verdict:
     return min(verdicts, key=lambda verdict: _CERTAINTY.index(verdict.is_admitted))
 
 
-def iter_bypassed_egress(
+def list_bypassed_egress(
     proxy: tuple[Pods, Port], server: tuple[Pods, Port], reader: Reader
-) -> Iterator[Ref]:
-    """Yield the policies of all namespaces that let their pods reach a proxy but not its server."""
-    for ref, clients, rules in reader.project_all(NETWORK_POLICY, None, _read_egress):
-        to_proxy = match_any(
-            _match_rule(rule, "egress", ref.namespace, *proxy, reader) for rule in rules
-        )
-        if to_proxy is not False:
-            to_server = _evaluate_side(clients, *server, reader, "egress").is_admitted
-            if _CERTAINTY.index(to_proxy) > _CERTAINTY.index(to_server):
-                yield ref
-
-
-def is_injected_label(key: str) -> bool:
-    """Return whether controllers add a label to pods, so that no pod template shows it."""
-    return any(part in key for part in _INJECTED_KEYS)
+) -> tuple[Ref, ...]:
+    """Return the policies of all namespaces that let pods reach a proxy but not its server."""
+    index = _read_index(None, Pods(), "egress", reader)
+    to_proxy = _find_admitting(index, _EVERY_POLICY, *proxy, reader)
+    if not to_proxy.possible:
+        return ()
+    return index.list_bypassed(to_proxy, _find_admitting(index, _EVERY_POLICY, *server, reader))
 
 
 def _evaluate_side(own: Pods, peer: Pods, port: Port, reader: Reader, direction: str) -> Verdict:
-    """Evaluate the ingress or egress policies of one end of a connection.
-
-    Pods that no policy selects admit everything. Otherwise one matching rule in any selecting
-    policy is enough.
-    """
-    selecting: dict[Ref, bool | None] = {}
-    admissions = []
-    read_rules = Bound(_read_rules, own, direction)
-    policies = (
-        reader.project_all(NETWORK_POLICY, own.namespace, read_rules) if own.namespace else ()
-    )
-    for ref, selects, rules in policies:
-        selecting[ref] = selects
-        admits = match_any(
-            _match_rule(rule, direction, own.namespace, peer, port, reader) for rule in rules
-        )
-        admissions.append((selects, admits))
-    if any(selects and admits for selects, admits in admissions):
+    """Evaluate the ingress or egress policies of one end of a connection."""
+    if not own.namespace:
         return Verdict(is_admitted=True)
-    if all(admits for _, admits in admissions):  # so it does not matter which ones select the pods
+    index = _read_index(own.namespace, own, direction, reader)
+    selecting = index.select(own)
+    if not selecting.possible:
         return Verdict(is_admitted=True)
-    is_blocked = any(selecting.values()) and all(admits is False for _, admits in admissions)
-    return Verdict(False if is_blocked else None, tuple(selecting))
+    is_admitted = decide(selecting, _find_admitting(index, selecting.possible, peer, port, reader))
+    return Verdict(is_admitted, () if is_admitted else index.list_refs(selecting.possible))
 
 
-def _read_rules(
-    policy: Raw, pods: Pods, direction: str
-) -> tuple[Ref, bool | None, list[Raw]] | None:
-    """Return a policy, whether it selects the pods, and its rules. None means that it does not."""
-    spec = get_mapping(policy, "spec")
-    selects = _has_direction(spec, direction) and match_pods(spec.get("podSelector"), pods)
-    if selects is False:
-        return None
-    return ref_of(policy), selects, list(map(get_mapping, get_list(spec, direction)))
+def _read_index(namespace: str | None, pods: Pods, direction: str, reader: Reader) -> PolicyIndex:
+    """Return an index of policies, and depend only on those that may select the pods."""
+    projection, build = Bound(_read_selecting, pods, direction), _BUILDERS[direction]
+    return reader.index_all(NETWORK_POLICY, namespace, projection, build)
 
 
-def _read_egress(policy: Raw) -> tuple[Ref, Pods, list[Raw]] | None:
-    """Return a policy, the pods that it selects and its egress rules, or None if it has none."""
-    ref, labels = ref_of(policy), get_mapping(policy, "spec", "podSelector", "matchLabels")
-    pods = Pods(ref.namespace, labels)
-    found = _read_rules(policy, pods, "egress")
-    return (ref, pods, found[2]) if found and found[2] else None
+def _read_selecting(obj: Raw, pods: Pods, direction: str) -> Policy | None:
+    policy = read_policy(obj, direction)
+    return policy if policy and match_pods(policy.pod_selector, pods) is not False else None
 
 
-def _has_direction(spec: Raw, direction: str) -> bool:
-    """Return whether a NetworkPolicy covers a direction.
-
-    Without `policyTypes`, a policy covers ingress, and egress if it has such rules.
-    """
-    if types := get_list(spec, "policyTypes"):
-        return direction.capitalize() in types
-    return direction == "ingress" or bool(spec.get("egress"))
-
-
-def _match_rule(
-    rule: Raw, direction: str, home: str, pods: Pods, port: Port, reader: Reader
-) -> bool | None:
-    peers = get_list(rule, "from" if direction == "ingress" else "to")
-    ports = get_list(rule, "ports")
-    by_peer = (_match_peer(get_mapping(peer), home, pods, reader) for peer in peers)
-    by_port = (_match_port(get_mapping(item), port) for item in ports)
-    return match_all((not peers or match_any(by_peer), not ports or match_any(by_port)))
+def _find_admitting(
+    index: PolicyIndex, among: int, peer: Pods, port: Port, reader: Reader
+) -> Matches:
+    """Return at least those policies of a set that have a rule for the peer and the port."""
+    admitting = Matches(0, 0)
+    for selector, found in index.list_admitting(peer, port):
+        if found.possible & among:
+            is_in_scope = selector is None or _match_namespace(selector, peer, reader)
+            if is_in_scope is not False:
+                admitting = admitting.merge(found if is_in_scope else Matches(0, found.possible))
+    return admitting
 
 
-def _match_peer(peer: Raw, home: str, pods: Pods, reader: Reader) -> bool | None:
-    if peer.get("ipBlock") is not None:  # whether it covers pod addresses depends on the CNI
-        return None
-    if (selector := peer.get("namespaceSelector")) is None:
-        is_in_scope = pods.namespace == home if pods.namespace else None
-    else:
-        stored = namespace_selectors.read_labels(selector, pods.namespace, reader)
-        name = {_NAME_LABEL: pods.namespace} if pods.namespace else {}
-        labels = {**pods.namespace_labels, **(stored or {}), **name}
-        is_in_scope = _match(selector, labels, is_complete=stored is not None)
-    return match_all((is_in_scope, match_pods(peer.get("podSelector"), pods)))
+def _match_namespace(selector: Any, pods: Pods, reader: Reader) -> bool | None:
+    stored = namespace_selectors.read_labels(selector, pods.namespace, reader)
+    name = {namespace_selectors.NAME_LABEL: pods.namespace} if pods.namespace else {}
+    labels = {**pods.namespace_labels, **(stored or {}), **name}
+    return _match(selector, labels, is_complete=stored is not None)
 
 
 def match_pods(selector: Any, pods: Pods) -> bool | None:
@@ -162,29 +108,10 @@ def match_pods(selector: Any, pods: Pods) -> bool | None:
 
 
 def _match(selector: Any, labels: Mapping[str, str], *, is_complete: bool) -> bool | None:
-    try:
-        terms = msgspec.convert(selector or {}, LabelSelector).compile().terms
-    except msgspec.ValidationError:
-        return None
     return match_all(
-        term.matches(labels)
-        if term.key in labels or (is_complete and not is_injected_label(term.key))
-        else None
-        for term in terms
+        term.matches(labels) if is_known_label(term.key, labels, is_complete=is_complete) else None
+        for term in compile_selector(selector).terms
     )
-
-
-def _match_port(item: Raw, port: Port) -> bool | None:
-    allowed, last = item.get("port"), item.get("endPort")
-    if (item.get("protocol") or "TCP") != "TCP":
-        return False
-    if allowed is None:
-        return True
-    if isinstance(allowed, str):
-        return None if port.name is None else allowed == port.name
-    if not (port.number and isinstance(allowed, int)):
-        return None
-    return allowed <= port.number <= (last if isinstance(last, int) else allowed)
 
 
 def match_any(results: Iterable[bool | None]) -> bool | None:

@@ -11,7 +11,7 @@ from ingressctl.api.refs import Raw, Ref, controller_of, labels_of, ref_of
 from ingressctl.core.kinds import GATEWAY, SERVICE
 from ingressctl.core.provider_support.installed import find_traits
 from ingressctl.core.routing.headless import is_headless
-from ingressctl.core.routing.network_policies import Pods, Port
+from ingressctl.core.routing.policy_index import Pods, Port
 from ingressctl.core.snapshot import Reader
 from ingressctl.extensions.second_hop.envoy_hop import ENVOY
 from ingressctl.plan.checks import knative_services

@@ -7,7 +7,7 @@ from itertools import zip_longest
 from ingressctl.api.formats.mappings import get_mapping, list_items
 from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.core.kinds import POD
-from ingressctl.core.routing.network_policies import is_injected_label
+from ingressctl.core.routing.policy_index import is_injected_label
 from ingressctl.core.snapshot import Reader
 from ingressctl.sources import registry
 

@@ -10,6 +10,7 @@ from ingressctl.core.provider_support.installed import find_traits
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.routing import network_policies
 from ingressctl.core.routing.headless import is_headless
+from ingressctl.core.routing.policy_index import Pods, Port
 from ingressctl.core.snapshot import Reader
 from ingressctl.finding_codes import codes
 from ingressctl.plan.checks import knative_services
@@ -19,7 +20,7 @@ from ingressctl.plan.routing.gateway_topology import MESH, GatewayTopology
 from ingressctl.providers.gateway_api import implementations
 from ingressctl.providers.istio import mesh
 
-_TUNNEL_PORT = network_policies.Port(15008, "")
+_TUNNEL_PORT = Port(15008, "")
 _HTTP_PORTS = (80, 8080)
 """The ports in the addresses that KServe publishes for a headless Service."""
 
@@ -66,9 +67,7 @@ class Outages:
             return None
         client = self._find_client(step)
         pods = replace(client.pods, has_all_labels=True)  # only a policy that names them counts
-        verdict = network_policies.evaluate(
-            network_policies.Pods(), pods, network_policies.Port(), self._reader
-        )
+        verdict = network_policies.evaluate(Pods(), pods, Port(), self._reader)
         if verdict.is_admitted:
             return None
         names, source = " and ".join(map(str, verdict.policies)), "its clients"
@@ -162,9 +161,7 @@ def _select_worst(*outages: Outage | None) -> Outage | None:
     return min(filter(None, outages), key=lambda item: not item.is_certain, default=None)
 
 
-def _is_tunneled(
-    client: connection_ends.Client, server: network_policies.Pods, reader: Reader
-) -> bool:
+def _is_tunneled(client: connection_ends.Client, server: Pods, reader: Reader) -> bool:
     """Return whether a client in the mesh reaches ambient pods, which it does through HBONE."""
     if mesh.get_mode(mesh.Pods(server.namespace, server.labels), reader) != "ambient":
         return False
@@ -207,7 +204,7 @@ def check_servers(
     # If the client's namespace is only assumed, it must be blocked from any namespace.
     is_certain = is_likely
     if is_likely and client.is_assumed:
-        anywhere = network_policies.Pods("", client.pods.labels)
+        anywhere = Pods("", client.pods.labels)
         others = (network_policies.evaluate(anywhere, *server, reader) for server in servers)
         is_certain = all(verdict.is_admitted is False for verdict in others)
 

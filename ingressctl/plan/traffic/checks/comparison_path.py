@@ -17,7 +17,8 @@ from ingressctl.api.refs import Ref
 from ingressctl.core import naming
 from ingressctl.core.kinds import KNATIVE_SERVICE, SERVICE
 from ingressctl.core.results.outcome import Finding
-from ingressctl.core.routing import headless, network_policies
+from ingressctl.core.routing import headless
+from ingressctl.core.routing.policy_index import Pods
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.checks import CheckContext
 from ingressctl.finding_codes import codes
@@ -46,9 +47,7 @@ class _Party(NamedTuple):
 
     def to_client(self) -> Client:
         """Return the pods in the form that NetworkPolicies are evaluated for."""
-        pods = network_policies.Pods(
-            self.pods.namespace, self.pods.labels, self.pods.has_all_labels
-        )
+        pods = Pods(self.pods.namespace, self.pods.labels, self.pods.has_all_labels)
         return Client(self.name, pods, is_assumed=not self.is_known)
 
 

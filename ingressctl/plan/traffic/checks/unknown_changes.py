@@ -10,7 +10,7 @@ from ingressctl.api.refs import Ref, controller_of, labels_of, ref_of
 from ingressctl.core.calls import backends
 from ingressctl.core.kinds import INFERENCE_GRAPH, SERVICE
 from ingressctl.core.results.outcome import Finding
-from ingressctl.core.routing.network_policies import Pods
+from ingressctl.core.routing.policy_index import Pods
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.checks import get_spec
 from ingressctl.finding_codes import codes

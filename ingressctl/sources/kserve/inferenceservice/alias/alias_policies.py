@@ -44,7 +44,8 @@ from ingressctl.core.missing_objects import gaps
 from ingressctl.core.model import HostGroup, Route
 from ingressctl.core.provider_support.installed import find_traits
 from ingressctl.core.routing import mesh_proxies, network_policies
-from ingressctl.core.routing.network_policies import Pods, Port, Verdict
+from ingressctl.core.routing.network_policies import Verdict
+from ingressctl.core.routing.policy_index import Pods, Port
 from ingressctl.core.routing.service_protocols import list_ports
 from ingressctl.core.snapshot import Reader
 from ingressctl.sources.kserve.common import (
@@ -244,7 +245,7 @@ def _iter_bypassed_egress(
     if is_restricted(service, reader):
         proxy, port = _read_proxy(gateway, reader), _list_ports(service, reader)[0]
         for backend in _list_backends(service, reader).values():
-            yield from network_policies.iter_bypassed_egress(proxy, (backend, port), reader)
+            yield from network_policies.list_bypassed_egress(proxy, (backend, port), reader)
 
 
 def _iter_istio_policies(

@@ -10,7 +10,8 @@ from ingressctl.api.formats.mappings import get_list, get_mapping, get_text, lis
 from ingressctl.api.refs import Raw, Ref, annotations_of, ref_of, without_status
 from ingressctl.core.kinds import AUTHORIZATION_POLICY, PEER_AUTHENTICATION
 from ingressctl.core.projections import Bound
-from ingressctl.core.routing.network_policies import Pods, match_all, match_any, match_pods
+from ingressctl.core.routing.network_policies import match_all, match_any, match_pods
+from ingressctl.core.routing.policy_index import Pods
 from ingressctl.core.snapshot import Reader
 
 _UNCHANGED_FIELDS = {"methods", "notMethods", "paths", "notPaths", "ports", "notPorts"}

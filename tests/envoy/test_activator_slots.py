@@ -10,6 +10,7 @@ import grpc
 import pytest
 
 from ingressctl.dataplane.activator.in_cluster.warm import slot_loan, xds_server
+from ingressctl.dataplane.activator.throttler import Throttler
 from ingressctl.extensions.serving.activator import affinity
 from tests.apiserver.replica import TIMEOUT_SECONDS, eventually
 from tests.envoy.activator_rig import (
@@ -296,3 +297,28 @@ async def test_a_drain_serves_the_requests_that_wait_behind_a_warm_one():
         pod.gate.set()
         assert ([status for status, _ in await asyncio.gather(*tasks)], pod.peak) == ([200] * 3, 1)
         assert await asyncio.wait_for(rig.process.wait(), TIMEOUT_SECONDS) == 0
+
+
+async def test_a_recall_asks_envoy_again_only_for_a_waiting_request_or_an_ended_one():
+    throttler, open_requests, calls = Throttler(10), {"pod": 1}, []
+
+    async def count_open():
+        calls.append(throttler.waiting)
+        return open_requests
+
+    throttler.configure(["pod"], 1)
+    loan = slot_loan.SlotLoan(throttler, count_open)
+    throttler.on_wait = loan.recall
+    loan.extend()
+    loan.recall()
+    await eventually("the first count", lambda: calls)
+    await asyncio.sleep(0.05)
+    assert calls == [0]
+
+    waiting = asyncio.create_task(throttler.acquire())
+    await eventually("further counts", lambda: calls.count(1) > 2)
+    waiting.cancel()
+    await eventually("the last count", lambda: calls[-1] == 0)
+    open_requests["pod"] = 0
+    loan.recount()
+    await eventually("the slot returns", lambda: throttler.has_free_slot)

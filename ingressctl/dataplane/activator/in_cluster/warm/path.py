@@ -39,7 +39,7 @@ class WarmPath:
     async def end_period(self) -> None:
         """Add the warm load to the coming report, and update the routes."""
         await self._sampler.sample()
-        self.routes.update_all()
+        self.routes.update_all(self._loads)
 
     def stop(self) -> None:
         """Stop sampling and probing. Envoy keeps its routes."""

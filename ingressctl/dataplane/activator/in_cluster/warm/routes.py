@@ -15,6 +15,7 @@ from ingressctl.dataplane.activator.in_cluster.warm.xds_server import XdsServer
 from ingressctl.extensions.serving.activator import affinity, header_protocol, warm_route
 from ingressctl.extensions.serving.activator.header_protocol import Headers
 from ingressctl.extensions.serving.activator.state import RevisionKey, RevisionSpec
+from ingressctl.extensions.serving.activator.warm_load import WarmLoad
 from ingressctl.extensions.serving.activator.warm_route import WarmOptions, WarmRoute
 from ingressctl.providers.envoy.activation import warm_resources
 
@@ -82,10 +83,12 @@ class WarmRoutes:
         if key in self._candidates and self._candidates[key].route:
             self._update(key)
 
-    def update_all(self) -> None:
-        """Add, update and remove routes. Call this once per period."""
+    def update_all(self, loads: Mapping[RevisionKey, WarmLoad]) -> None:
+        """Add, update and remove routes. Call this once per period, with its warm load."""
         oldest = time.monotonic() - IDLE_SECONDS
         for key, candidate in list(self._candidates.items()):
+            if key not in loads or loads[key].results:  # a warm request may have ended
+                candidate.loan.recount()
             if candidate.last_used >= oldest:
                 self._update(key, may_lend=True)
             elif candidate.loan.endpoints:

@@ -34,6 +34,7 @@ class SlotLoan:
         self.slots = 0
         self._throttler, self._count_open = throttler, count_open
         self._recall: asyncio.Task[None] | None = None
+        self._is_count_due = asyncio.Event()
 
     @property
     def is_valid(self) -> bool:
@@ -62,6 +63,11 @@ class SlotLoan:
         if self.slots:
             self.slots = 0
             self._recall = asyncio.create_task(self._collect_slots())
+        self.recount()
+
+    def recount(self) -> None:
+        """Have a recall ask Envoy again, which it does by itself only while a request waits."""
+        self._is_count_due.set()
 
     def close(self) -> None:
         """Stop waiting for Envoy's requests."""
@@ -73,8 +79,13 @@ class SlotLoan:
         while True:
             await asyncio.sleep(interval)
             interval = min(interval * _INTERVAL_GROWTH, _MAX_INTERVAL_SECONDS)
-            if (counts := await self._count_open()) is not None:
-                self._throttler.lend(counts)
-                if not any(counts.values()):
-                    self.endpoints, self._recall = (), None
-                    return
+            self._is_count_due.clear()
+            if (counts := await self._count_open()) is None:
+                continue
+            self._throttler.lend(counts)
+            if not any(counts.values()):
+                self.endpoints, self._recall = (), None
+                return
+            if not self._throttler.waiting:  # the open requests may be streams that last for hours
+                await self._is_count_due.wait()
+                interval = _MIN_INTERVAL_SECONDS

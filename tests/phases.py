@@ -34,7 +34,7 @@ def reconcile_routes(obj: Raw, *, reader: Reader, now: datetime) -> Outcome:
     try:
         service = views.read(obj, reader)
         config = configuration.load(reader)
-        deployment_mode = deployment_modes.resolve(service, config, reader)
+        deployment_mode = deployment_modes.resolve(service, reader)
         service = rollout_target.with_stored_weight(service, deployment_mode)
         draft = StatusDraft.of(service, reader)
         routing, provider = run_routing_phase(service, config, deployment_mode, {}, draft, reader)
@@ -47,7 +47,7 @@ def reconcile_routes(obj: Raw, *, reader: Reader, now: datetime) -> Outcome:
         routes=routing.routes,
         provider=provider,
         status=draft.dump(),
-        findings=(*deployment_modes.check_mode(service, config), *routing.findings),
+        findings=(*deployment_modes.check_mode(service, reader), *routing.findings),
         errors=routing.errors,
         requeue_after=routing.requeue_after,
         keep=routing.keep,
@@ -60,7 +60,7 @@ def reconcile_status(obj: Raw, *, reader: Reader, now: datetime) -> Outcome:
     try:
         service = views.read(obj, reader)
         config = configuration.load(reader)
-        deployment_mode = deployment_modes.resolve(service, config, reader)
+        deployment_mode = deployment_modes.resolve(service, reader)
         service = rollout_target.with_stored_weight(service, deployment_mode)
         draft = StatusDraft.of(service, reader)
         _observe(ServiceScope(service, config, deployment_mode, draft, reader))

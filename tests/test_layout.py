@@ -3,6 +3,8 @@
 import re
 from pathlib import Path
 
+import pytest
+
 ROOT = Path(__file__).parents[1]
 # Also matches the programs that tests keep in strings.
 IMPORT = re.compile(r"(?m)^ *(?:from|import) (?:tests|e2e)\b(?:[^\n(#]*\([^)]*\)|[^\n#]*)")
@@ -41,3 +43,28 @@ def test_each_e2e_test_module_has_a_topic_and_a_unique_name():
     modules = list((ROOT / "e2e").rglob("test_*.py"))
     assert [path for path in modules if path.parents[1] != ROOT / "e2e" / "tests"] == []
     assert len({path.name for path in modules}) == len(modules)
+
+
+def list_modules_with(pattern):
+    product = ROOT / "ingressctl"
+    found = (path for path in product.rglob("*.py") if re.search(pattern, path.read_text()))
+    return {path.relative_to(product).as_posix() for path in found}
+
+
+@pytest.mark.parametrize(
+    ("pattern", "module"),
+    [
+        ('"deploymentMode"', "api/kserve/modes.py"),
+        (r'"Serverless"|NEW_BY_OLD\.get', "api/kserve/modes.py"),
+        ('"serving.kserve.io/deploymentMode"', "api/kserve/inferenceservices.py"),
+        (r"STOP_ANNOTATION.*\.lower\(\)", "api/kserve/inferenceservices.py"),
+    ],
+)
+def test_only_one_module_reads_a_raw_key(pattern, module):
+    """A second reader would sooner or later disagree with the first."""
+    assert list_modules_with(pattern) == {module}
+
+
+def test_only_the_tables_of_keys_spell_out_the_stop_annotation():
+    tables = {"api/annotations/upstream_keys.py", "api/kserve/inferenceservices.py"}
+    assert list_modules_with('"serving.kserve.io/stop"') == tables

@@ -8,8 +8,8 @@ from collections.abc import Collection, Iterator
 from datetime import datetime
 
 from ingressctl.api.annotations.registry import KSERVE
-from ingressctl.api.formats.mappings import get_text
 from ingressctl.api.formats.timestamps import parse_timestamp
+from ingressctl.api.kserve import modes
 from ingressctl.api.refs import Kind, Raw, controller_ref, kind_of, ref_of
 from ingressctl.core import waits
 from ingressctl.core.kinds import (
@@ -60,7 +60,7 @@ def _iter_model_routes(served: Served, used: Collection[str], reader: Reader) ->
         return
     # An LLMInferenceService needs the shared route without having one of its own. Only a
     # Standard-mode service at the second hop is certain to use the same provider.
-    mode = get_text(served.obj, "status", "deploymentMode")
+    mode = modes.read_recorded(served.obj.get("status"))
     if reader.snapshot.has_any(LLM_INFERENCE_SERVICE) and not (served.hop and mode == "Standard"):
         return
     for name, provider in reader.providers.items():

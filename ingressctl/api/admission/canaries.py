@@ -3,7 +3,7 @@
 from collections.abc import Iterator
 
 from ingressctl.api.admission import containers, implementations, names
-from ingressctl.api.kserve.config.configmaps import LEGACY_MODES
+from ingressctl.api.kserve import modes
 from ingressctl.api.kserve.inferenceservices import MODE_ANNOTATION
 from ingressctl.api.kserve.models.inferenceservices import Canary, InferenceService, Predictor
 from ingressctl.api.refusals import Differs, FieldError
@@ -51,7 +51,7 @@ def _suggest_mode(service: InferenceService) -> str:
     annotate = f"set the annotation {MODE_ANNOTATION} to Standard"
     if not recorded:
         return f"{annotate}, or use canaryTrafficPercent"
-    if LEGACY_MODES.get(recorded, recorded) == "Standard":
+    if modes.normalize(recorded) == "Standard":
         return annotate
     return "remove spec.canary, and use canaryTrafficPercent with the new model in spec.predictor"
 

@@ -8,9 +8,10 @@ overwrite each other on successive passes.
 from collections.abc import Mapping
 from typing import Any
 
-from ingressctl.api.admission import modes, resources
+from ingressctl.api.admission import resources
 from ingressctl.api.admission.implementations import KSERVE_CONTAINER
 from ingressctl.api.formats.mappings import get_mapping
+from ingressctl.api.kserve import modes
 from ingressctl.api.kserve.config import configmaps
 from ingressctl.api.kserve.inferenceservices import (
     COMPONENTS,
@@ -115,20 +116,15 @@ def _default_mode(
     """
     current = _get_annotation(service, MODE_ANNOTATION)
     if current:
-        if current in configmaps.LEGACY_MODES and Feature.MODE_REWRITE not in lacking:
-            _annotate(service, MODE_ANNOTATION, configmaps.LEGACY_MODES[current])
+        if current in modes.NEW_BY_OLD and Feature.MODE_REWRITE not in lacking:
+            _annotate(service, MODE_ANNOTATION, modes.NEW_BY_OLD[current])
         return
     mode = configmaps.parse_default_mode(config.get("deploy"))
     if differs(Switch.KEEP_DEPLOYMENT_MODE):
-        mode = get_status_mode(service) or get_status_mode(old or {}) or mode
+        recorded = (modes.read_recorded(obj.get("status")) for obj in (service, old or {}))
+        mode = next(filter(None, recorded), mode)
     if mode in ("Standard", MODEL_MESH):
         _annotate(service, MODE_ANNOTATION, modes.spell(mode, lacking))
-
-
-def get_status_mode(obj: Raw) -> str:
-    """Return status.deploymentMode with legacy names translated, or "" if unset."""
-    mode = get_mapping(obj, "status").get("deploymentMode")
-    return configmaps.LEGACY_MODES.get(mode, mode) if isinstance(mode, str) else ""
 
 
 def _default_predictor(

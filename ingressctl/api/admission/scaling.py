@@ -2,7 +2,8 @@
 
 from collections.abc import Iterator
 
-from ingressctl.api.admission import implementations, modes, scaling_metrics
+from ingressctl.api.admission import implementations, scaling_metrics
+from ingressctl.api.kserve import modes
 from ingressctl.api.kserve.inferenceservices import MODE_ANNOTATION
 from ingressctl.api.kserve.models.inferenceservices import Component, InferenceService
 from ingressctl.api.kserve.releases import NO_FEATURES, Feature, Features

@@ -6,13 +6,14 @@ from ingressctl.api.admission import (
     canaries,
     containers,
     implementations,
-    modes,
     multinode,
     names,
     scaling,
     storage,
     tracing,
 )
+from ingressctl.api.kserve import modes
+from ingressctl.api.kserve.config import mode_resolution
 from ingressctl.api.kserve.models.inferenceservices import Component, InferenceService, Predictor
 from ingressctl.api.kserve.releases import NO_FEATURES, Feature, Features
 from ingressctl.api.refs import Raw
@@ -157,5 +158,6 @@ def _validate_traffic_percents(
 
 
 def _resolve_mode(service: InferenceService, config: Mapping[str, str]) -> str:
-    stored = service.status.deploymentMode if service.status else None
-    return modes.resolve(stored, service.metadata.annotations, config)
+    status = {modes.STATUS_FIELD: service.status and service.status.deploymentMode}
+    obj = {"metadata": {"annotations": service.metadata.annotations}, "status": status}
+    return mode_resolution.resolve(obj, config.get)

@@ -3,8 +3,8 @@
 import json
 from collections.abc import Iterator
 
-from ingressctl.api.admission import implementations, modes
-from ingressctl.api.kserve.config import configmaps
+from ingressctl.api.admission import implementations
+from ingressctl.api.kserve import modes
 from ingressctl.api.kserve.inferenceservices import MODE_ANNOTATION
 from ingressctl.api.kserve.models.inferenceservices import InferenceService
 from ingressctl.api.kserve.releases import NO_FEATURES, Feature, Features
@@ -27,7 +27,7 @@ def _validate_mode_unchanged(
     """Reject a deployment mode that differs from the one recorded in the status."""
     before = (stored.status.deploymentMode if stored.status else None) or ""
     if Feature.NORMALIZED_MODE not in lacking:
-        before = configmaps.LEGACY_MODES.get(before, before)
+        before = modes.normalize(before)
     before = modes.spell(before, lacking)  # a predicted status always has the new names
     after = (new.metadata.annotations or {}).get(MODE_ANNOTATION)
     if before and after is not None and after != before:
@@ -40,11 +40,11 @@ def _validate_mode_unchanged(
 
 def suggest_mode_fix(recorded: str, annotated: str, lacking: Features) -> str:
     """Return how to get an update accepted whose annotation differs from the recorded mode."""
-    current = configmaps.LEGACY_MODES.get(recorded, recorded)
+    current = modes.normalize(recorded)
     if current != recorded and Feature.MODE_REWRITE not in lacking:
         # The webhook rewrites the old name before it compares, so no annotation can match.
         return suggest_status_patch(current)
-    if configmaps.LEGACY_MODES.get(annotated, annotated) == current:
+    if modes.normalize(annotated) == current:
         return f"set the annotation to {recorded}, which names the same mode"
     return (
         f"set the annotation to {recorded}; to change the mode, create a second service with "
@@ -56,7 +56,7 @@ def suggest_mode_fix(recorded: str, annotated: str, lacking: Features) -> str:
 
 def suggest_status_patch(mode: str) -> str:
     """Return how to give a service the current name of its mode."""
-    patch = json.dumps({"status": {"deploymentMode": mode}})
+    patch = json.dumps({"status": {modes.STATUS_FIELD: mode}})
     return (
         f"set the annotation to {mode}, after kubectl patch isvc NAME --subresource status "
         f"--type merge -p '{patch}'"

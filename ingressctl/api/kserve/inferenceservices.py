@@ -10,9 +10,10 @@ from typing import Any
 import msgspec
 
 from ingressctl.api.formats.go.integers import Int32, Int64
-from ingressctl.api.formats.mappings import get_mapping, get_text
+from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.formats.messages import msgspec_errors
 from ingressctl.api.kinds import CLUSTER_SERVING_RUNTIME, SERVING_RUNTIME
+from ingressctl.api.kserve import modes
 from ingressctl.api.refs import MAPPINGS, Owner, Raw, Ref, annotations_of, kind_of, owner_of, ref_of
 
 GROUP = "serving.kserve.io"
@@ -145,6 +146,7 @@ class InferenceService:
         "namespace",
         "owner",
         "raw",
+        "recorded_mode",
         "ref",
         "spec",
         "status",
@@ -167,6 +169,8 @@ class InferenceService:
         self.annotations: Mapping[str, str] = self.meta.annotations or {}
         self.owner: Owner = owner_of(raw)
         self.status: Mapping[str, Any] = sanitize_status(raw.get("status"))
+        self.recorded_mode = modes.read_recorded(self.status)
+        """The deployment mode in the status, or "" before the first reconcile."""
         self.components: tuple[tuple[str, Component], ...] = _list_components(self.spec)
         self.canaries: tuple[Canary, ...] = tuple(self.spec.canary or ())
         self.knows_canaries = bool(self.canaries) or "canaryStatuses" in self.status
@@ -245,7 +249,7 @@ _STATUS_FIELD_CHECKS: Mapping[str, Callable[[Any], bool]] = {
     "canaryStatuses": lambda value: isinstance(value, list) and all(map(_is_canary_status, value)),
     "address": _is_mapping,
     "url": lambda value: isinstance(value, str),
-    "deploymentMode": lambda value: isinstance(value, str),
+    modes.STATUS_FIELD: lambda value: isinstance(value, str),
 }
 """Type checks for status fields, which some CRDs store without validation."""
 
@@ -317,8 +321,13 @@ def is_latest_tag_requested(annotations: Mapping[str, str]) -> bool:
     return annotations.get(TAG_ANNOTATION) == "true"
 
 
+def has_stop_annotation(annotations: Mapping[str, object]) -> bool:
+    """Return whether the annotations ask for a stop. The value's case does not matter."""
+    return str(annotations.get(STOP_ANNOTATION)).lower() == "true"
+
+
 def describe_stop(obj: Raw) -> str:
     """Name the setting that asks to stop an object of KServe's, or return "" if none does."""
-    if get_text(obj, "metadata", "annotations", STOP_ANNOTATION).lower() == "true":
+    if has_stop_annotation(get_mapping(obj, "metadata", "annotations")):
         return f"the annotation {STOP_ANNOTATION}"
     return f"spec.{SUSPEND}" if get_mapping(obj, "spec").get(SUSPEND) is True else ""

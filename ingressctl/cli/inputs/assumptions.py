@@ -1,15 +1,13 @@
 """State what a prediction assumes about a cluster that the input does not fully describe."""
 
-from contextlib import suppress
-
 from ingressctl.api.formats.messages.spelling import format_list
-from ingressctl.api.kserve.config.configmaps import ConfigError
 from ingressctl.cli.inputs.controller_setup import Layer
 from ingressctl.cli.output.console import Printer
 from ingressctl.core.drift import managed_fields
 from ingressctl.core.kinds import INFERENCE_SERVICE
 from ingressctl.core.routing import knative_hosts
 from ingressctl.core.snapshot import Reader
+from ingressctl.core.source import effective_mode
 from ingressctl.plan.installation import kserve_differences
 from ingressctl.plan.manifests.overlay import Overlay
 
@@ -24,10 +22,9 @@ def report_domain(reader: Reader, printer: Printer) -> None:
         return
     refs = (ref for ref in reader.settings.fresh if ref.group_kind == INFERENCE_SERVICE)
     services = filter(None, map(reader.snapshot.get, refs))
-    with suppress(ConfigError):  # has its own finding
-        if not all(kserve_differences.is_standard(obj, reader) for obj in services):
-            domain = knative_hosts.ASSUMED_DOMAIN
-            printer.setup_line.assume(f"the domain {domain} (ConfigMap config-domain not found)")
+    if any(effective_mode.resolve(obj, reader) != "Standard" for obj in services):
+        domain = knative_hosts.ASSUMED_DOMAIN
+        printer.setup_line.assume(f"the domain {domain} (ConfigMap config-domain not found)")
 
 
 def report_writers(overlaid: Overlay, printer: Printer) -> None:

@@ -4,6 +4,7 @@ from collections.abc import Iterable, Iterator
 from datetime import datetime
 from typing import Any, NamedTuple
 
+from ingressctl.api.kserve import modes
 from ingressctl.api.kserve.rollouts import Progress
 from ingressctl.api.refs import Raw, Ref
 from ingressctl.cli.output import printer_columns, split_table
@@ -96,9 +97,8 @@ def _format_summary(description: Description, now: datetime, origin: str) -> Ite
     rows = [("Managed by", managers or origin or "<unknown>")]
     if description.owners:
         rows.append(("Owned by", " <- ".join(str(node.ref) for node in description.owners)))
-    mode = (description.obj.get("status") or {}).get("deploymentMode")
-    if mode:
-        rows.append(("Mode", str(mode)))
+    if mode := modes.read_spelling(description.obj.get("status")):
+        rows.append(("Mode", mode))
     if description.rollout:
         rows.append(("Rollout", rollout_state.format_progress(description.rollout)))
     if description.paused:

@@ -3,13 +3,12 @@
 from collections.abc import Mapping
 
 from ingressctl.api.formats.mappings import get_mapping
-from ingressctl.api.kserve import route_labels
+from ingressctl.api.kserve import modes, route_labels
 from ingressctl.api.kserve.inferenceservices import (
     CLUSTER_LOCAL,
     KNATIVE_VISIBILITY,
     KSERVE_VISIBILITY,
 )
-from ingressctl.api.kserve.recorded_mode import read_mode
 from ingressctl.api.refs import Raw, kind_of, labels_of, ref_of
 from ingressctl.api.switches import Switch
 from ingressctl.core.kinds import INFERENCE_GRAPH
@@ -64,7 +63,7 @@ def is_enforced(obj: Raw, reader: Reader) -> bool:
     """Return whether a label or a sign removes the public routes of a service or graph."""
     if not can_withdraw(obj, reader):
         return False
-    mode = read_mode(obj.get("status"))
+    mode = modes.read_recorded(obj.get("status"))
     if not mode:
         return (
             is_marked_private(obj)

@@ -6,14 +6,12 @@ Signs are read from the stored object alone, which may be malformed or have bypa
 """
 
 from collections.abc import Iterable
-from contextlib import suppress
 from functools import lru_cache
 
 from ingressctl.api.access import settings as access
 from ingressctl.api.annotations import keys
 from ingressctl.api.formats.mappings import get_mapping, get_text, list_items
 from ingressctl.api.kserve import inferenceservices
-from ingressctl.api.kserve.config import configmaps
 from ingressctl.api.kserve.inferenceservices import (
     CLUSTER_LOCAL,
     KNATIVE_VISIBILITY,
@@ -32,7 +30,7 @@ from ingressctl.core.access import controller_annotations
 from ingressctl.core.kinds import INFERENCE_GRAPH, INFERENCE_SERVICE
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader
-from ingressctl.core.source import visibility_mistakes
+from ingressctl.core.source import effective_mode, visibility_mistakes
 from ingressctl.core.source.visibility_mistakes import LabeledObject
 from ingressctl.core.status import stored_routes
 from ingressctl.finding_codes import codes
@@ -110,13 +108,7 @@ def get_mode(obj: Raw, reader: Reader) -> str:
 
 def is_in_knative_mode(obj: Raw, reader: Reader) -> bool:
     """Return whether a service or graph runs on Knative, as it does if no mode is set."""
-    mode = get_text(obj, "status", "deploymentMode")
-    mode = mode or get_text(obj, "metadata", "annotations", inferenceservices.MODE_ANNOTATION)
-    if not mode:
-        with suppress(configmaps.ConfigError):
-            text = reader.config(reader.settings.config_namespace, configmaps.NAME, "deploy")
-            mode = configmaps.parse_default_mode(text)
-    return configmaps.LEGACY_MODES.get(mode, mode) != "Standard"
+    return effective_mode.resolve(obj, reader) != "Standard"
 
 
 def _list_parts(obj: Raw) -> dict[str, object]:

@@ -25,7 +25,7 @@ from typing import Any, NamedTuple
 import msgspec
 
 from ingressctl.api.formats.mappings import get_mapping, omit_keys
-from ingressctl.api.kserve import rollouts
+from ingressctl.api.kserve import modes, rollouts
 from ingressctl.api.refs import Raw
 from ingressctl.api.schemas import statuses
 from ingressctl.core.status import conditions, private_tags, rollback_status, route_record
@@ -197,7 +197,7 @@ def _route_part(desired: Status, stored: Status, types: _ConditionTypes) -> Stat
         recorded += (types.fallback,)
     part = {key: desired[key] for key in _URL_FIELDS if key in desired}
     part["conditions"] = [item for item in desired["conditions"] if item["type"] in recorded]
-    if desired.get("deploymentMode") == "Standard":  # otherwise Knative routes the components
+    if modes.read_recorded(desired) == "Standard":  # otherwise Knative routes the components
         components = (desired.get("components") or {}).items()
         part["components"] = {
             name: {"url": item["url"]} for name, item in components if "url" in item

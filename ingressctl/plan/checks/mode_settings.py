@@ -7,6 +7,7 @@ from its own ConfigMaps. Editing the wrong one is valid and changes nothing.
 from collections.abc import Iterator
 from urllib.parse import urlsplit
 
+from ingressctl.api.kserve import modes
 from ingressctl.api.kserve.config import configmaps
 from ingressctl.api.records import Record
 from ingressctl.api.refs import Ref
@@ -120,5 +121,5 @@ def _iter_services(simulation: Simulation) -> Iterator[_Service]:
     """Yield the reconciled objects that have a mode."""
     for step in simulation.steps:
         status = step.outcome.status or {}
-        if mode := status.get("deploymentMode"):
-            yield _Service(step.ref, str(mode), urlsplit(str(status.get("url") or "")).netloc)
+        if mode := modes.read_recorded(status):
+            yield _Service(step.ref, mode, urlsplit(str(status.get("url") or "")).netloc)

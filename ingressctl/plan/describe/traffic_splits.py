@@ -22,7 +22,6 @@ from ingressctl.api.kserve.inferenceservices import (
     parse_lenient,
 )
 from ingressctl.api.kserve.pins import rollout_pins, route_pins
-from ingressctl.api.kserve.recorded_mode import read_mode
 from ingressctl.api.kserve.rollouts import Progress
 from ingressctl.api.records import Record, replace
 from ingressctl.api.refs import Raw, Ref, controller_ref, ref_of
@@ -343,7 +342,7 @@ def _list_stopped_shares(service: InferenceService) -> Iterator[Share]:
     Its revisions are deleted. The spec has the latest model, and the status the stable one.
     """
     is_stopped = conditions.get_status(service.status, "Stopped") == "True"
-    if not is_stopped or read_mode(service.status) != "Knative":
+    if not is_stopped or service.recorded_mode != "Knative":
         return
     stable = read_saved_predictor(service.status)
     percent = service.spec.predictor.canaryTrafficPercent

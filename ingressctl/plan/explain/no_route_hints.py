@@ -14,7 +14,6 @@ from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.kserve import inferenceservices
 from ingressctl.api.kserve.inferencegraphs import KIND as GRAPH
 from ingressctl.api.kserve.inferenceservices import KIND
-from ingressctl.api.kserve.recorded_mode import read_mode
 from ingressctl.api.refs import Kind, Raw, Ref, owner_of, ref_of
 from ingressctl.core import finding_facts, findings
 from ingressctl.core.kinds import SERVICE
@@ -239,7 +238,7 @@ def check_internal_domain(request: Request, reader: Reader) -> Iterator[Finding]
         if (service := inferenceservices.parse_lenient(obj)) is None:
             continue
         found = internal_domain.check_service(service, reader)
-        if found is not None and read_mode(service.status) != "Standard":
+        if found is not None and service.recorded_mode != "Standard":
             yield found
 
 

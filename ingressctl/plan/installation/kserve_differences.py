@@ -8,7 +8,7 @@ from collections.abc import Iterator
 from contextlib import suppress
 
 from ingressctl.api.annotations import keys, registry
-from ingressctl.api.formats.mappings import get_mapping, get_text
+from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.kserve import inferencegraphs, inferenceservices
 from ingressctl.api.kserve.config import configmaps, known_settings
 from ingressctl.api.kserve.inferenceservices import (
@@ -16,13 +16,12 @@ from ingressctl.api.kserve.inferenceservices import (
     GATEWAYS_ANNOTATION,
     KNATIVE_VISIBILITY,
     KSERVE_VISIBILITY,
-    MODE_ANNOTATION,
     OPTIONAL_COMPONENTS,
     TLS_ANNOTATION,
 )
 from ingressctl.api.refs import Raw, annotations_of, kind_of, labels_of, ref_of
 from ingressctl.core.snapshot import Reader, Snapshot
-from ingressctl.sources.kserve.common import configuration
+from ingressctl.core.source import effective_mode
 
 _EXTENSIONS = frozenset((*registry.BY_KEY, GATEWAYS_ANNOTATION, TLS_ANNOTATION)) - {keys.IGNORE}
 
@@ -41,16 +40,9 @@ def list_names(reader: Reader, base: Snapshot) -> list[str]:
     return list(dict.fromkeys(names))
 
 
-def is_standard(obj: Raw, reader: Reader) -> bool:
-    """Return whether a service or a graph is in Standard mode. Raises ConfigError."""
-    mode = get_text(obj, "status", "deploymentMode") or annotations_of(obj).get(MODE_ANNOTATION)
-    mode = mode or configuration.load(reader).default_mode
-    return configmaps.LEGACY_MODES.get(mode, mode) == "Standard"
-
-
 def _iter_names(obj: Raw, before: Raw | None, reader: Reader) -> Iterator[str]:
     spec, annotations = get_mapping(obj, "spec"), annotations_of(obj)
-    has_standard_mode = is_standard(obj, reader)
+    has_standard_mode = effective_mode.resolve(obj, reader) == "Standard"
     # KServe reads one visibility label in each mode, and deletes no Standard-mode route for it.
     own_label = KSERVE_VISIBILITY if has_standard_mode else KNATIVE_VISIBILITY
     local = [key for key in (KSERVE_VISIBILITY, KNATIVE_VISIBILITY) if _is_local(obj, key)]

@@ -21,9 +21,8 @@ beside KServe if a flag such as `--provider` is passed too. So do files that ins
 from collections.abc import Iterator
 from itertools import islice
 
-from ingressctl.api.formats.mappings import get_mapping, get_text, list_items
-from ingressctl.api.kserve import inferenceservices, kserve_controller, releases
-from ingressctl.api.kserve.config import configmaps
+from ingressctl.api.formats.mappings import get_mapping, list_items
+from ingressctl.api.kserve import inferenceservices, kserve_controller, modes, releases
 from ingressctl.api.kserve.releases import Feature
 from ingressctl.api.records import Record
 from ingressctl.api.refs import Raw, Ref, annotations_of, kind_of, owner_of, ref_of
@@ -87,22 +86,22 @@ def infer(snapshot: Snapshot) -> FoundRelease | None:
 def _read_service(obj: Raw, snapshot: Snapshot) -> Iterator[_Sign]:
     annotations, status = annotations_of(obj), get_mapping(obj, "status")
     annotated = annotations.get(inferenceservices.MODE_ANNOTATION)
-    recorded = get_text(status, "deploymentMode")
+    recorded = modes.read_spelling(status)
     has_runtime = inferenceservices.get_recorded_runtime(status, "") is not None
     if "modelFormat" in annotations:
         yield Feature.FORMAT_ANNOTATION, True
     if has_runtime:
         yield Feature.RUNTIME_WATCH, True
-    if recorded in configmaps.LEGACY_MODES:
+    if recorded in modes.NEW_BY_OLD:
         yield Feature.RECORDED_MODE, True
         yield Feature.NORMALIZED_MODE, False
         if get_mapping(obj, "spec", "predictor", "model") and not has_runtime:
             yield Feature.RUNTIME_WATCH, False
-    elif recorded in configmaps.LEGACY_MODES.values():
+    elif recorded in modes.OLD_BY_NEW:
         yield Feature.NEW_MODE_NAMES, True
-        if annotated in configmaps.LEGACY_MODES:
+        if annotated in modes.NEW_BY_OLD:
             yield Feature.MODE_REWRITE, False
-    elif not recorded and status.get("url") and annotated not in configmaps.MODES:
+    elif not recorded and status.get("url") and annotated not in modes.NAMES:
         yield Feature.RECORDED_MODE, False
     if status.get("canaryStatuses"):
         yield Feature.CANARY_FIELDS, True

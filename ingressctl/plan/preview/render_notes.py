@@ -2,10 +2,8 @@
 
 from collections.abc import Iterator
 
-from ingressctl.api.formats.mappings import get_text
 from ingressctl.api.formats.messages.spelling import format_list
-from ingressctl.api.kserve import inferenceservices
-from ingressctl.api.kserve.config import configmaps
+from ingressctl.api.kserve import inferenceservices, modes
 from ingressctl.api.refs import Ref
 from ingressctl.core.findings import is_warning_or_error
 from ingressctl.core.provider_support import losses
@@ -40,7 +38,8 @@ def locate_splits(result: RenderResult) -> Iterator[str]:
     shares = [
         f"{obj['spec'][name]['canaryTrafficPercent']}% for the {name} of {step.ref}"
         for step in _list_services(result)
-        if _get_mode(step) == "Knative" and (obj := result.snapshot.get(step.ref))
+        if modes.read_recorded(step.outcome.status) == "Knative"
+        and (obj := result.snapshot.get(step.ref))
         for name in revision_history.list_canaries(obj)
     ]
     if shares:
@@ -52,19 +51,14 @@ def locate_splits(result: RenderResult) -> Iterator[str]:
 
 def describe_unused_overrides(result: RenderResult) -> str:
     """Return the note for --set flags without which the output is the same."""
-    modes = set(map(_get_mode, _list_services(result)))
-    cause = f"{modes.pop()} mode does not use" if len(modes) == 1 else "no route uses"
+    used = {modes.read_recorded(step.outcome.status) for step in _list_services(result)}
+    cause = f"{used.pop()} mode does not use" if len(used) == 1 else "no route uses"
     return f"--set changes none of these objects: the value is not new, or {cause} it here"
 
 
 def _list_services(result: RenderResult) -> list[ReconcileResult]:
     steps = result.simulation.steps if result.simulation else ()
     return [step for step in steps if step.ref.group_kind == inferenceservices.KIND]
-
-
-def _get_mode(step: ReconcileResult) -> str:
-    mode = get_text(step.outcome.status, "deploymentMode")
-    return configmaps.LEGACY_MODES.get(mode, mode)
 
 
 def _list_unrouted(result: RenderResult, reader: Reader) -> list[ReconcileResult]:
@@ -75,7 +69,8 @@ def _list_unrouted(result: RenderResult, reader: Reader) -> list[ReconcileResult
 def _find_exemption(step: ReconcileResult, reader: Reader) -> str:
     """Return why a service needs no routing object, or "" if it needs one."""
     service = inferenceservices.parse_lenient(reader.get(step.ref) or {})
-    ingress, mode = configuration.load_ingress_or_default(reader), _get_mode(step)
+    ingress = configuration.load_ingress_or_default(reader)
+    mode = modes.read_recorded(step.outcome.status)
     if is_served_by_xds(step):
         return _NEEDS_NO_OBJECT
     if "routes" not in reader.settings.write:
@@ -94,7 +89,9 @@ def _find_exemption(step: ReconcileResult, reader: Reader) -> str:
 
 def _find_obstacle(step: ReconcileResult, reader: Reader) -> str:
     """Return why a service does not get the route that it needs."""
-    if _get_mode(step) == "Knative" and any(map(losses.has_lost_rule, step.findings)):
+    if modes.read_recorded(step.outcome.status) == "Knative" and any(
+        map(losses.has_lost_rule, step.findings)
+    ):
         return (
             f"provider {step.outcome.provider} cannot route in Knative mode; "
             f"a new service can choose {inferenceservices.MODE_ANNOTATION}: Standard"

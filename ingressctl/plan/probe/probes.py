@@ -6,9 +6,9 @@ from itertools import compress
 
 from ingressctl.api.annotations.tag_header import read_tag_header
 from ingressctl.api.knative.ingresses import HASH_HEADER
+from ingressctl.api.kserve import modes
 from ingressctl.api.kserve.config.configmaps import IngressConfig
 from ingressctl.api.kserve.inferenceservices import format_inference_paths
-from ingressctl.api.kserve.recorded_mode import read_mode
 from ingressctl.api.records import Record, replace
 from ingressctl.api.refs import Raw, Ref, annotations_of, ref_of
 from ingressctl.core.results.outcome import Finding
@@ -248,7 +248,7 @@ class Planner:
         Only KServe's kinds have a mode. The others stay with their ingress class.
         """
         by_mode = self._ingress.additionalProviders
-        return read_mode(obj.get("status")) in {name for name in by_mode if by_mode[name]}
+        return modes.read_recorded(obj.get("status")) in {name for name in by_mode if by_mode[name]}
 
     def _get_gateways(self, obj: Raw) -> set[Gateway]:
         return self._finder.gateways.get(ref_of(obj), set())

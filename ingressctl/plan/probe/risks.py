@@ -11,14 +11,13 @@ without the cluster's Deployments a Standard-mode service is skipped if it has `
 an external autoscaler, and so is a Standard-mode graph that KServe runs.
 """
 
-from ingressctl.api.admission import modes
 from ingressctl.api.admission.scaling import CLASS_ANNOTATION
-from ingressctl.api.formats.mappings import get_mapping, get_text, list_items
+from ingressctl.api.formats.mappings import get_mapping, list_items
 from ingressctl.api.kserve import inferencegraphs, inferenceservices, route_labels
-from ingressctl.api.kserve.config import configmaps
 from ingressctl.api.refs import Raw, annotations_of, kind_of, owner_of, ref_of
 from ingressctl.core.kinds import DEPLOYMENT, KNATIVE_SERVICE
 from ingressctl.core.snapshot import Reader
+from ingressctl.core.source import effective_mode
 
 ROUTER_HEALTH = "/readyz"
 """A graph's router runs the graph for any other path, and before KServe 0.15 for this one too."""
@@ -29,10 +28,7 @@ def is_standard(obj: Raw, reader: Reader) -> bool:
     children = map(kind_of, reader.owned(owner_of(obj)))
     if kind_of(obj) not in route_labels.BY_KIND or KNATIVE_SERVICE in children:
         return False
-    deploy = reader.config(reader.settings.config_namespace, configmaps.NAME, "deploy")
-    recorded = get_text(obj, "status", "deploymentMode")
-    mode = modes.resolve(recorded, annotations_of(obj), {"deploy": deploy} if deploy else {})
-    return mode == "Standard"
+    return effective_mode.resolve(obj, reader) == "Standard"
 
 
 def find(obj: Raw, reader: Reader, stored: Reader) -> str:

@@ -5,6 +5,7 @@ from datetime import datetime
 
 from ingressctl.api.access import settings as access
 from ingressctl.api.formats.mappings import get_mapping, omit_keys
+from ingressctl.api.kserve import modes
 from ingressctl.api.kserve.inferenceservices import (
     COMPONENTS,
     KSERVE_VISIBILITY,
@@ -62,7 +63,7 @@ def _publish(obj: Raw) -> Raw:
 
 def _keep_history(status: Raw) -> Raw:
     """Keep the deployment mode, and the revisions from which the tag `prev` follows."""
-    kept = {key: status[key] for key in ("deploymentMode",) if key in status}
+    kept = {key: status[key] for key in (modes.STATUS_FIELD,) if key in status}
     for name in get_mapping(status, "components"):
         component = get_mapping(status, "components", name)
         kept.setdefault("components", {})[name] = omit_keys(component, "url", "traffic")

@@ -9,7 +9,6 @@ from contextlib import suppress
 
 from ingressctl.api import calls
 from ingressctl.api.annotations.tag_header import read_tag_header
-from ingressctl.api.formats.mappings import get_text
 from ingressctl.api.kserve import inferenceservices
 from ingressctl.api.kserve.config.configmaps import ConfigError
 from ingressctl.api.kserve.inferenceservices import (
@@ -52,7 +51,7 @@ def find(backend: Target, reader: Reader) -> Call | None:
 def find_for_component(service: InferenceService, component: str, reader: Reader) -> Call | None:
     """Return a component's call, or None if the service lacks it or ModelMesh has the model."""
     call = next((item for item in calls.list_calls(service.raw) if item.kind == component), None)
-    if call is None or get_text(service.status, "deploymentMode") == "ModelMesh":
+    if call is None or service.recorded_mode == "ModelMesh":
         return None
     host = f"{call.host}:{call.port}" if call.port else call.host
     is_forwarding = component == "transformer" and transformers.is_declared(service)

@@ -11,8 +11,8 @@ have an earlier, stable revision, whose model is unknown.
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from datetime import datetime
 
-from ingressctl.api.admission import modes
-from ingressctl.api.formats.mappings import get_mapping, get_text, omit_keys
+from ingressctl.api.formats.mappings import get_mapping, omit_keys
+from ingressctl.api.kserve import modes
 from ingressctl.api.kserve.releases import Feature
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Kind, Raw, Ref, controller_ref, ref_of
@@ -114,10 +114,10 @@ def _iter_statuses(base: BaseSimulation) -> Iterator[tuple[Ref, Raw]]:
         status = get_mapping(base.end.get(ref), "status")
         if review.rejections or not (status and is_kserve_kind(review.stored)):
             continue
-        if mode := get_text(status, "deploymentMode"):
-            status = {**status, "deploymentMode": modes.spell(mode, controller.lacking)}
+        if mode := modes.read_spelling(status):
+            status = {**status, modes.STATUS_FIELD: modes.spell(mode, controller.lacking)}
         if not controller.has(Feature.RECORDED_MODE):
-            status = omit_keys(status, "deploymentMode")
+            status = omit_keys(status, modes.STATUS_FIELD)
         yield ref, status
 
 

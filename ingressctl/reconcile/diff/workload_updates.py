@@ -7,6 +7,7 @@ stored one. Removed fields are detected through `managedFields`.
 from collections.abc import Mapping
 from typing import Any
 
+from ingressctl.api.kserve.inferenceservices import STOP_ANNOTATION
 from ingressctl.api.kserve.rollouts import EARLIER_PODS_ANNOTATION, STATE_ANNOTATIONS
 from ingressctl.api.refs import Raw, annotations_of, group_of, is_alias, labels_of
 from ingressctl.api.switches import Switch
@@ -25,7 +26,7 @@ AUTOSCALER_KINDS = frozenset({"HorizontalPodAutoscaler", "ScaledObject", "OpenTe
 """The kinds used for autoscaling, whose specs are largely filled in by defaulting."""
 
 
-AUTOSCALER_ANNOTATIONS = ("serving.kserve.io/stop", "serving.kserve.io/autoscalerClass")
+AUTOSCALER_ANNOTATIONS = (STOP_ANNOTATION, "serving.kserve.io/autoscalerClass")
 """Annotations whose change triggers an autoscaler update."""
 
 

@@ -4,9 +4,8 @@ from collections.abc import Callable, Iterable, Iterator
 from typing import TYPE_CHECKING
 
 from ingressctl.api import admission, limits
-from ingressctl.api.admission import modes
-from ingressctl.api.kserve import inferencegraphs, inferenceservices
-from ingressctl.api.kserve.config import configmaps
+from ingressctl.api.kserve import inferencegraphs, inferenceservices, modes
+from ingressctl.api.kserve.config import configmaps, mode_resolution
 from ingressctl.api.kserve.inferenceservices import FieldTypeError
 from ingressctl.api.kserve.releases import Feature, Features
 from ingressctl.api.refs import (
@@ -82,7 +81,7 @@ def find_service_errors(obj: Raw, reader: Reader) -> tuple[admission.FieldError,
     """Return the errors for which the reconciler would reject an InferenceService."""
     try:
         service = views.read(obj, reader)
-        mode = deployment_modes.resolve(service, configuration.load(reader), reader)
+        mode = deployment_modes.resolve(service, reader)
         errors = () if mode == "ModelMesh" else validation.find_errors(service, mode, reader)
     except FieldTypeError, configmaps.ConfigError:
         return ()  # both are reported separately
@@ -120,12 +119,9 @@ def _assume_deployed(old: Raw, snapshot: Snapshot, settings: Settings) -> Raw:
     has_config = snapshot.get(Ref("", "ConfigMap", settings.config_namespace, configuration.NAME))
     if not has_config and inferenceservices.MODE_ANNOTATION not in annotations_of(old):
         return old  # the cluster's default mode is unknown
-    annotations = annotations_of(old)
-    is_new_name = annotations.get(inferenceservices.MODE_ANNOTATION) in configmaps.OLD_MODE_NAMES
-    if is_new_name and not settings.controller.has(Feature.NEW_MODE_NAMES):
-        annotations = {}
-    mode = modes.resolve(None, annotations, _read_config(snapshot, settings))
-    return {**old, "status": {"deploymentMode": mode}}
+    config, lacking = _read_config(snapshot, settings), settings.controller.lacking
+    mode = mode_resolution.resolve(old, config.get, lacking)
+    return {**old, "status": {modes.STATUS_FIELD: mode}}
 
 
 def _read_config(snapshot: Snapshot, settings: Settings) -> dict[str, str]:

@@ -157,7 +157,7 @@ def _find_implementations(obj: Raw, reader: Reader) -> Gateways:
     A graph in Knative mode has no route of its own.
     """
     is_graph = kind_of(obj) == inferencegraphs.KIND
-    mode = deployment_modes.resolve(_get_view(obj), config.load(reader), reader)
+    mode = deployment_modes.resolve(_get_view(obj), reader)
     provider = deployment_modes.select_provider(mode, config.load_ingress(reader), reader)
     is_knative = mode == "Knative"
     return Gateways("" if is_graph and is_knative else provider, is_knative)
@@ -168,7 +168,7 @@ def _find_allowed_gateways(obj: Raw, reader: Reader) -> GatewayChoice | None:
     with suppress(ConfigError, inferenceservices.FieldTypeError):
         if gateway_choice.is_limited(obj, reader):
             view = _get_view(obj)
-            mode = deployment_modes.resolve(view, config.load(reader), reader)
+            mode = deployment_modes.resolve(view, reader)
             return None if view.stopped else gateway_choice.choose(obj, mode or "Knative", reader)
     return None
 
@@ -182,7 +182,7 @@ def _list_additional_providers(obj: Raw, reader: Reader) -> tuple[str, ...]:
     with suppress(ConfigError, inferenceservices.FieldTypeError):
         ingress = config.load_ingress(reader)
         if ingress.additionalProviders:
-            mode = deployment_modes.resolve(_get_view(obj), config.load(reader), reader)
+            mode = deployment_modes.resolve(_get_view(obj), reader)
             return provider_moves.list_additional(mode, ingress, reader)
     return ()
 

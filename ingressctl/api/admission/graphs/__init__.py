@@ -6,7 +6,6 @@ checks, workload settings and cycles across graphs. `warnings` reports fields th
 
 from collections.abc import Iterable, Iterator, Mapping
 
-from ingressctl.api.admission import modes
 from ingressctl.api.admission.graphs import (
     cross_graph,
     extensions,
@@ -17,6 +16,7 @@ from ingressctl.api.admission.graphs import (
     structure,
     workload,
 )
+from ingressctl.api.kserve.config import mode_resolution
 from ingressctl.api.kserve.inferencegraphs import Spec
 from ingressctl.api.refs import Raw
 from ingressctl.api.refusals import Differs, FieldError
@@ -52,9 +52,9 @@ def validate_object(
     peers: Iterable[Raw],
 ) -> Iterator[FieldError]:
     """Yield the reasons to reject an InferenceGraph. `peers` holds the existing graphs."""
-    metadata, status = new.get("metadata") or {}, new.get("status") or {}
+    metadata = new.get("metadata") or {}
     name, annotations = str(metadata.get("name", "")), metadata.get("annotations") or {}
-    mode = modes.resolve(status.get("deploymentMode"), annotations, config)
+    mode = mode_resolution.resolve(new, config.get)
     yield from kserve.validate(name, spec, differs=differs)
     yield from _validate_spec(spec, differs)
     yield from workload.validate(name, spec, annotations, mode, differs=differs)

@@ -27,7 +27,7 @@ from ingressctl.api.formats import quantities
 from ingressctl.api.formats.go import gotemplate
 from ingressctl.api.formats.messages import pydantic_errors
 from ingressctl.api.formats.network import key_servers, url_paths
-from ingressctl.api.kserve import releases, upstream
+from ingressctl.api.kserve import modes, releases, upstream
 from ingressctl.api.kserve.config.cors import CorsConfig
 from ingressctl.api.kserve.config.tenants import TenantPolicy
 from ingressctl.api.kserve.inferenceservices import SOURCE_URI_ANNOTATION
@@ -46,12 +46,6 @@ _ServiceName = Annotated[StrictStr, AfterValidator(_check_service_name)]
 _MAX_MODEL_PATHS = 32
 _ModelPath = Annotated[StrictStr, AfterValidator(url_paths.check_extra_path)]
 _KeyServers = tuple[Annotated[StrictStr, AfterValidator(key_servers.check_server)], ...]
-
-Mode = Literal["Knative", "Standard", "ModelMesh"]
-
-LEGACY_MODES: Mapping[str, Mode] = {"Serverless": "Knative", "RawDeployment": "Standard"}
-OLD_MODE_NAMES: Mapping[str, str] = {new: old for old, new in LEGACY_MODES.items()}
-MODES: tuple[Mode, ...] = ("Knative", "Standard", "ModelMesh")
 
 Strings = tuple[StrictStr, ...]
 DEFAULT_TEMPLATE = "{{ .Name }}-{{ .Namespace }}.{{ .IngressDomain }}"
@@ -520,8 +514,8 @@ def parse_default_mode(text: str | None) -> str:
     mode = _load(DeployConfig, text, key="deploy").defaultDeploymentMode
     if not mode:
         raise ConfigError("invalid deploy config - defaultDeploymentMode is required")
-    mode = LEGACY_MODES.get(mode, mode)
-    if mode not in MODES:
+    mode = modes.normalize(mode)
+    if mode not in modes.NAMES:
         raise ConfigError(
             f"invalid deployment mode {mode!r}. Supported modes are Knative, Standard, ModelMesh"
         )

@@ -4,7 +4,7 @@ import json
 from collections.abc import Iterable, Mapping
 from functools import lru_cache
 
-from ingressctl.api.kserve import releases, upstream
+from ingressctl.api.kserve import modes, releases, upstream
 from ingressctl.api.kserve.config import configmaps
 from ingressctl.api.kserve.releases import Feature, Features, Release
 
@@ -33,7 +33,7 @@ def find_errors(data: Mapping[str, str | None], lacking: Features) -> dict[str, 
     if Feature.NEW_MODE_NAMES in lacking:
         deploy = configmaps.decode(data.get("deploy") or "{}", key="deploy")
         mode = configmaps.fold_keys(configmaps.DeployConfig, deploy).get("defaultDeploymentMode")
-        if old := configmaps.OLD_MODE_NAMES.get(str(mode)):
+        if old := modes.OLD_BY_NEW.get(str(mode)):
             since = Feature.NEW_MODE_NAMES.since
             errors["deploy"] = f"the deployment mode {mode} needs KServe {since}; use {old}"
     if Feature.OPTIONAL_INGRESS_SERVICE in lacking and (text := data.get("ingress")):

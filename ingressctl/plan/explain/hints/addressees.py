@@ -4,8 +4,7 @@ import re
 from typing import NamedTuple
 
 from ingressctl.api.formats.messages.spelling import build_word_pattern
-from ingressctl.api.kserve import inferencegraphs, inferenceservices
-from ingressctl.api.kserve.recorded_mode import read_mode
+from ingressctl.api.kserve import inferencegraphs, inferenceservices, modes
 from ingressctl.api.refs import Raw, Ref, controller_of, ref_of
 from ingressctl.core.calls import backends
 from ingressctl.core.kinds import KNATIVE_SERVICE
@@ -103,4 +102,4 @@ def find_component(leaf: Leaf, service: Ref, snapshot: Snapshot) -> str:
 
 def is_standard(obj: Raw) -> bool:
     """Return whether a reconciled service or graph is in Standard mode."""
-    return read_mode(obj.get("status")) == "Standard"
+    return modes.read_recorded(obj.get("status")) == "Standard"

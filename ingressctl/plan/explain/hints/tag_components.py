@@ -6,7 +6,6 @@ from contextlib import suppress
 from ingressctl.api.formats.mappings import get_mapping, list_items
 from ingressctl.api.kserve.config.configmaps import ConfigError
 from ingressctl.api.kserve.inferenceservices import InferenceService
-from ingressctl.api.kserve.recorded_mode import read_mode
 from ingressctl.core.snapshot import Reader
 from ingressctl.plan.describe.tag_routes import TagRoute
 from ingressctl.plan.explain.hints import addressees
@@ -88,7 +87,7 @@ def explain_caller(
 def find_forwarding_remedy(service: InferenceService, reader: Reader) -> str:
     """Return what a tag needs to pass the service's transformer, or ""."""
     with suppress(ConfigError):  # has its own finding
-        return transformers.describe_remedy(service, read_mode(service.status), reader)
+        return transformers.describe_remedy(service, service.recorded_mode, reader)
     return ""
 
 

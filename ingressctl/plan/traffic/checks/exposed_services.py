@@ -4,8 +4,7 @@ from collections.abc import Collection, Iterator
 
 from ingressctl.api.formats.mappings import get_mapping, get_text
 from ingressctl.api.formats.network import urls
-from ingressctl.api.kserve import inferencegraphs, inferenceservices
-from ingressctl.api.kserve.recorded_mode import read_mode
+from ingressctl.api.kserve import inferencegraphs, inferenceservices, modes
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, labels_of, owner_of, ref_of
 from ingressctl.core.access import policy
@@ -129,7 +128,7 @@ def _suggest_closing(service: Ref, reader: Reader) -> str:
     It names the label that KServe reads, and the routes that KServe does not delete.
     """
     obj = reader.get(service) or {}
-    if read_mode(get_mapping(obj, "status")) != "Standard":
+    if modes.read_recorded(get_mapping(obj, "status")) != "Standard":
         if has_knative_local_label(obj):
             return _suggest_for_labeled(obj, reader)
         return f"label it {inferenceservices.KNATIVE_VISIBILITY}=cluster-local"

@@ -2,9 +2,7 @@
 
 from collections.abc import Iterator
 
-from ingressctl.api.formats.mappings import get_text
-from ingressctl.api.kserve import inferenceservices
-from ingressctl.api.kserve.config import configmaps
+from ingressctl.api.kserve import inferenceservices, modes
 from ingressctl.api.kserve.releases import Feature
 from ingressctl.api.refs import Ref
 from ingressctl.core.results.outcome import Finding
@@ -26,8 +24,8 @@ def check(before: Simulation, after: Simulation, settings: Settings) -> Iterator
 def _map_modes(simulation: Simulation) -> dict[Ref, str]:
     """Return each service's mode, under the name that the old releases accept."""
     return {
-        step.ref: configmaps.OLD_MODE_NAMES.get(mode, mode)
+        step.ref: modes.OLD_BY_NEW.get(mode, mode)
         for step in simulation.steps
         if step.ref.group_kind == inferenceservices.KIND
-        and (mode := get_text(step.outcome.status, "deploymentMode"))
+        and (mode := modes.read_recorded(step.outcome.status))
     }

@@ -14,7 +14,6 @@ from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.canary_edits import CanaryError, Edit, Request
 from ingressctl.sources.kserve.canary_edits import knative_mode, outage_edits, standard_mode
 from ingressctl.sources.kserve.common import (
-    configuration,
     deployment_modes,
     release_gaps,
     released_plans,
@@ -54,7 +53,7 @@ def _edit(obj: Raw, request: Request, service: InferenceService, reader: Reader)
             edit = replace(edit, obj=canary_fields.complete(edit.obj))
         return edit if controller.has(Feature.CANARY_WEIGHTS) else _limit(edit, request, reader)
     try:
-        mode = deployment_modes.resolve(service, configuration.load(reader), reader)
+        mode = deployment_modes.resolve(service, reader)
     except configmaps.ConfigError as error:
         raise CanaryError(str(error), "correct the ConfigMap inferenceservice-config") from None
     remedy = remedies.offer(

@@ -2,9 +2,9 @@
 
 from collections.abc import Iterator, Mapping
 
+from ingressctl.api.kserve import modes
 from ingressctl.api.kserve.config import configmaps
 from ingressctl.api.kserve.inferenceservices import KIND, FieldTypeError, InferenceService
-from ingressctl.api.kserve.recorded_mode import read_mode
 from ingressctl.api.refs import Raw, Ref
 from ingressctl.core.kinds import CONFIG_MAP
 from ingressctl.core.provider import RouteApi
@@ -51,7 +51,7 @@ class KServeContext(CheckContext):
         """Return the resolved deployment mode, or "" if it could not be resolved."""
         result = self.steps.get(service.ref)
         status = (result.outcome.status if result else None) or service.status
-        return read_mode(status)
+        return modes.read_recorded(status)
 
     def get_provider(self, service: InferenceService) -> str:
         """Return the name of the provider that routes the service, or ""."""

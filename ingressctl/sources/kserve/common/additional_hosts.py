@@ -2,8 +2,8 @@
 
 from urllib.parse import urlsplit
 
+from ingressctl.api.kserve import modes
 from ingressctl.api.kserve.config import configmaps
-from ingressctl.api.kserve.recorded_mode import read_mode
 from ingressctl.api.refs import Raw, kind_of
 from ingressctl.api.schemas import statuses
 from ingressctl.api.switches import Switch
@@ -24,7 +24,7 @@ def find_current_hosts(obj: Raw, reader: Reader) -> tuple[str, frozenset[str]]:
     if not claimed:
         return "", frozenset()
     status = statuses.sanitize(obj).get("status") or {}
-    is_knative = read_mode(status) in ("Knative", "ModelMesh")
+    is_knative = modes.read_recorded(status) in ("Knative", "ModelMesh")
     domains = configuration.list_knative_domains(reader) if is_knative else (ingress.ingressDomain,)
     reported = urlsplit(status.get("url", ""))
     candidates = ("" if reported.path.strip("/") else reported.netloc, claimed[0])

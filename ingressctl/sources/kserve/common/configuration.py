@@ -4,9 +4,7 @@ Keys are read through the recording reader, so changing one re-queues only the o
 Parsed values are cached.
 """
 
-import json
 from collections.abc import Mapping
-from functools import cache
 
 from ingressctl.api import dns
 from ingressctl.api.kserve.config import config_checks, configmaps, known_settings
@@ -16,6 +14,7 @@ from ingressctl.api.refs import Ref
 from ingressctl.api.switches import Switch
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader
+from ingressctl.core.source import kserve_keys
 from ingressctl.core.values import Value
 from ingressctl.finding_codes import codes
 
@@ -35,8 +34,6 @@ class KServeConfig(Value, frozen=True):
     disallowed_annotations: frozenset[str]
     disallowed_labels: frozenset[str]
     rollout: Mapping[str, str | int]
-    has_new_mode_names: bool = True
-    has_recorded_mode: bool = True
 
 
 def load(reader: Reader) -> KServeConfig:
@@ -55,29 +52,22 @@ def _load(reader: Reader) -> KServeConfig:
     always = reader.is_enabled(Switch.DEFAULT_DISALLOWED_METADATA)
     controller = reader.settings.controller
     if controller.has(Feature.METADATA_LISTS):
-        text = _read_key(reader, "inferenceService")
+        text = kserve_keys.read(reader, "inferenceService")
         annotations, labels = configmaps.parse_disallowed_metadata(text, always=always)
     else:
         annotations, labels = configmaps.parse_disallowed_metadata(None, always=True)
     # Beside KServe, the routes do not depend on whether KServe accepts its configuration.
     if controller.routes.needs_release_config and (errors := find_release_errors(reader)):
         raise configmaps.ConfigError(errors[0].message)
-    mode = configmaps.parse_default_mode(_read_key(reader, "deploy"))
+    mode = configmaps.parse_default_mode(kserve_keys.read(reader, "deploy"))
     numbers = reader.is_enabled(Switch.NUMERIC_ROLLOUT_STRATEGY)
-    rollout = configmaps.parse_rollout_strategy(_read_key(reader, "deploy"), numbers=numbers)
-    return KServeConfig(
-        mode,
-        annotations,
-        labels,
-        rollout,
-        has_new_mode_names=controller.has(Feature.NEW_MODE_NAMES),
-        has_recorded_mode=controller.has(Feature.RECORDED_MODE),
-    )
+    rollout = configmaps.parse_rollout_strategy(kserve_keys.read(reader, "deploy"), numbers=numbers)
+    return KServeConfig(mode, annotations, labels, rollout)
 
 
 def find_release_errors(reader: Reader) -> tuple[InvalidKey, ...]:
     """Return the settings that only a later release of KServe accepts."""
-    data = {key: _read_key(reader, key) for key in ("deploy", "ingress")}
+    data = {key: kserve_keys.read(reader, key) for key in ("deploy", "ingress")}
     try:
         errors = known_settings.find_errors(data, reader.settings.controller.lacking)
     except configmaps.ConfigError:
@@ -115,7 +105,7 @@ def load_ingress_or_default(reader: Reader) -> configmaps.IngressConfig:
 
 
 def _parse_ingress(reader: Reader) -> configmaps.IngressConfig:
-    text = _read_key(reader, "ingress")
+    text = kserve_keys.read(reader, "ingress")
     optional = reader.is_enabled(Switch.OPTIONAL_INGRESS_GATEWAY)
     controller = reader.settings.controller
     if text is not None and controller.release and not controller.routes.reads_extensions:
@@ -162,36 +152,36 @@ def is_headless(reader: Reader) -> bool:
 
 
 def _parse_headless(reader: Reader) -> bool:
-    return configmaps.parse_service(_read_key(reader, "service")).serviceClusterIPNone
+    return configmaps.parse_service(kserve_keys.read(reader, "service")).serviceClusterIPNone
 
 
 def load_router(reader: Reader) -> configmaps.RouterConfig:
     """Return the `router` key. Raises ConfigError."""
-    return configmaps.parse_router(_read_key(reader, "router"))
+    return configmaps.parse_router(kserve_keys.read(reader, "router"))
 
 
 def load_autoscaler(reader: Reader) -> configmaps.AutoscalerConfig:
     """Return KEDA's stabilization windows. Raises ConfigError."""
-    return configmaps.parse_autoscaler(_read_key(reader, "autoscaler"))
+    return configmaps.parse_autoscaler(kserve_keys.read(reader, "autoscaler"))
 
 
 def load_metric_scaler_endpoint(reader: Reader) -> str:
     """Return the endpoint that KEDA queries for pod metrics. Raises ConfigError."""
     return configmaps.parse_collector(
-        _read_key(reader, "opentelemetryCollector")
+        kserve_keys.read(reader, "opentelemetryCollector")
     ).metricScalerEndpoint
 
 
 def load_art_explainer(reader: Reader) -> configmaps.ArtConfig:
     """Return the image settings for ART explainers. Raises ConfigError."""
-    return configmaps.parse_explainers(_read_key(reader, "explainers")).art
+    return configmaps.parse_explainers(kserve_keys.read(reader, "explainers")).art
 
 
 def load_disallowed_annotations(reader: Reader) -> frozenset[str]:
     """Return the annotations never to propagate, with defaults if none are configured."""
-    return configmaps.parse_disallowed_metadata(_read_key(reader, "inferenceService"), always=True)[
-        0
-    ]
+    return configmaps.parse_disallowed_metadata(
+        kserve_keys.read(reader, "inferenceService"), always=True
+    )[0]
 
 
 def list_knative_domains(reader: Reader) -> tuple[str, ...]:
@@ -199,18 +189,3 @@ def list_knative_domains(reader: Reader) -> tuple[str, ...]:
     obj = reader.get(Ref("", "ConfigMap", reader.settings.knative_namespace, "config-domain"))
     data = (obj or {}).get("data") or {}
     return tuple(sorted(key for key in data if key != configmaps.EXAMPLE_KEY))
-
-
-def _read_key(reader: Reader, key: str) -> str | None:
-    """Return a ConfigMap key, or KServe's default if the whole ConfigMap is missing."""
-    namespace = reader.settings.config_namespace
-    text = reader.config(namespace, NAME, key)
-    if text is None and not reader.exists(Ref("", "ConfigMap", namespace, NAME)):
-        return _get_default(key)
-    return text
-
-
-@cache
-def _get_default(key: str) -> str | None:
-    values = configmaps.KSERVE_DEFAULTS.get(key)
-    return None if values is None else json.dumps(values)

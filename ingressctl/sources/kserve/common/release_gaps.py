@@ -5,13 +5,13 @@ from copy import copy
 from typing import Any
 
 from ingressctl.api.formats.mappings import get_mapping, list_items
-from ingressctl.api.kserve import inferenceservices, releases, upstream
-from ingressctl.api.kserve.config import configmaps
+from ingressctl.api.kserve import inferenceservices, modes, releases, upstream
 from ingressctl.api.kserve.inferenceservices import (
     MODE_ANNOTATION,
     STOP_ANNOTATION,
     SUSPEND,
     WORKERS_PATH,
+    has_stop_annotation,
 )
 from ingressctl.api.kserve.releases import Feature, Release
 from ingressctl.api.records import replace
@@ -139,10 +139,10 @@ def _find(obj: Raw, mode: str, reader: Reader) -> Iterator[Finding]:
     yield from report_unknown_fields(obj, reader)
     annotations = annotations_of(obj)
     name = annotations.get(MODE_ANNOTATION, "")
-    if name in configmaps.OLD_MODE_NAMES and not controller.has(Feature.NEW_MODE_NAMES):
+    if modes.is_later_name(name, controller.lacking):
         yield _report_mode_name(obj, name, mode, reader)
     stop = select_stop_feature(obj, mode)
-    is_stopped = annotations.get(STOP_ANNOTATION, "").lower() == "true"
+    is_stopped = has_stop_annotation(annotations)
     if is_stopped and not controller.has(stop):
         yield report(stop, ref, reader, path=STOP_PATH, remedy="delete it, or upgrade KServe")
     predictor = get_mapping(obj, "spec", "predictor") if controller.has(Feature.MULTI_NODE) else {}
@@ -159,7 +159,7 @@ def _find(obj: Raw, mode: str, reader: Reader) -> Iterator[Finding]:
 
 
 def _report_mode_name(obj: Raw, name: str, mode: str, reader: Reader) -> Finding:
-    wanted, actual = configmaps.OLD_MODE_NAMES[name], configmaps.OLD_MODE_NAMES.get(mode, mode)
+    wanted, actual = modes.OLD_BY_NEW[name], modes.OLD_BY_NEW.get(mode, mode)
     is_service = kind_of(obj) == inferenceservices.KIND
     is_frozen = is_service and reader.settings.controller.has(Feature.RECORDED_MODE)
     effect, remedy = "", f"write {wanted}"

@@ -34,7 +34,7 @@ def list_hosts(obj: Raw, reader: Reader) -> Iterator[str]:
     """Return the public hosts. Raises ConfigError, FieldTypeError or InvalidNameError."""
     graph = view.read(obj, reader)
     config, router = configuration.load(reader), configmaps.RouterConfig()
-    mode = resolve_mode(graph, config, reader)
+    mode = resolve_mode(graph, reader)
     return _iter_public_hosts(GraphScope(graph, config, router, mode, reader, graph.spec))
 
 

@@ -105,7 +105,7 @@ REQUEUE_SECONDS = 1.0
 def _build_scope(graph: GraphView, reader: Reader) -> GraphScope:
     router = _load_router_config(reader)
     config = configuration.load(reader)
-    mode = resolve_mode(graph, config, reader)
+    mode = resolve_mode(graph, reader)
     return GraphScope(graph, config, router, mode, reader, graph.spec)
 
 
@@ -131,7 +131,7 @@ def _reconcile_running(scope: GraphScope, guard_tags: Callable[[], TagGuard]) ->
     problems = (*resolved.problems, *new_steps.find_unready(scope))
     if violations or problems:
         return _reconcile_blocked(scope, violations, problems)
-    conflict = deployment_modes.find_conflict(graph, scope.mode, scope.config, reader)
+    conflict = deployment_modes.find_conflict(graph, scope.mode, reader)
     if conflict:
         raise configmaps.ConfigError(conflict)
     _check_host(scope)
@@ -188,7 +188,7 @@ def _build_outcome(
     errors: tuple[ReconcileFailure, ...] = (),
 ) -> Outcome:
     manages_workloads = scope.writes_workloads
-    mode_findings = deployment_modes.check_mode(scope.graph, scope.config)
+    mode_findings = deployment_modes.check_mode(scope.graph, scope.reader)
     return Outcome(
         children=children,
         deletes=router_objects.list_stale(scope, children) if manages_workloads else (),
@@ -297,7 +297,7 @@ def _reconcile_blocked(
         kept,
         status=None if _is_status_managed_elsewhere(scope) else new_status,
         events=status.build_events(scope.graph, new_status),
-        findings=(*unavailable, *deployment_modes.check_mode(scope.graph, scope.config)),
+        findings=(*unavailable, *deployment_modes.check_mode(scope.graph, scope.reader)),
         ready_condition=_get_write_failure_condition(scope, route_result),
     )
 
@@ -311,7 +311,7 @@ def recover_routes(obj: Raw, reader: Reader) -> tuple[Route, ...]:
     except FieldTypeError:
         graph = view.get_view({**obj, "spec": {}}, reader.snapshot)
     config = configuration.load(reader)
-    mode = resolve_mode(graph, config, reader)
+    mode = resolve_mode(graph, reader)
     scope = GraphScope(graph, config, configmaps.RouterConfig(), mode, reader, graph.spec)
     result = _reconcile_route(scope, ConditionState("True"))
     if not result.routes or reader.providers[result.provider].kinds:

@@ -91,8 +91,6 @@ class GraphScope(Value, frozen=True):
         return {"apiVersion": api_version, "kind": kind, "metadata": meta}
 
 
-def resolve_mode(graph: GraphView, config: KServeConfig, reader: Reader) -> str:
+def resolve_mode(graph: GraphView, reader: Reader) -> str:
     """Resolve the deployment mode, treating anything other than Standard as Knative."""
-    return (
-        "Standard" if deployment_modes.resolve(graph, config, reader) == "Standard" else "Knative"
-    )
+    return "Standard" if deployment_modes.resolve(graph, reader) == "Standard" else "Knative"

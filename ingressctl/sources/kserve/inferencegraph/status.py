@@ -6,6 +6,7 @@ Ready aggregates GraphValid, ServicesResolved, RouterReady and, if it applies, R
 from collections.abc import Iterable, Mapping
 from typing import Any
 
+from ingressctl.api.kserve import modes
 from ingressctl.api.records import replace
 from ingressctl.api.switches import Switch
 from ingressctl.core.results.outcome import Event
@@ -67,7 +68,7 @@ def _build_fields(scope: GraphScope, results: PhaseResults) -> dict[str, Any]:
     if graph.generation:
         fields["observedGeneration"] = graph.generation
     if scope.reader.is_enabled(Switch.GRAPH_KEEP_DEPLOYMENT_MODE):
-        fields["deploymentMode"] = scope.mode
+        fields[modes.STATUS_FIELD] = scope.mode
     if graph.stopped:
         return fields
     if scope.is_standard:

@@ -6,6 +6,7 @@ Cycles across graphs are detected by following graphName references.
 from ingressctl.api import admission
 from ingressctl.api.admission import FieldError, size
 from ingressctl.api.admission.graphs import cross_graph
+from ingressctl.api.kserve import modes
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source import annotation_errors
 from ingressctl.core.status.conditions import ConditionState
@@ -16,7 +17,7 @@ def validate(graph: GraphView, mode: str, reader: Reader) -> tuple[FieldError, .
     """Return the validation errors of the graph in the given deployment mode."""
     if exceeded := size.find_errors(graph.raw):
         return exceeded
-    pinned = {**graph.raw, "status": {**graph.status, "deploymentMode": mode}}
+    pinned = {**graph.raw, "status": {**graph.status, modes.STATUS_FIELD: mode}}
     errors = admission.validate(
         pinned,
         operation="create",

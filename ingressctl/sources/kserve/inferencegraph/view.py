@@ -12,7 +12,11 @@ import msgspec
 from ingressctl.api.formats.messages import msgspec_errors
 from ingressctl.api.kserve import inferencegraphs
 from ingressctl.api.kserve.inferencegraphs import Spec
-from ingressctl.api.kserve.inferenceservices import STOP_ANNOTATION, FieldTypeError, sanitize_status
+from ingressctl.api.kserve.inferenceservices import (
+    FieldTypeError,
+    has_stop_annotation,
+    sanitize_status,
+)
 from ingressctl.api.kserve.releases import Feature
 from ingressctl.api.refs import Owner, Raw, annotations_of, labels_of, owner_of, ref_of
 from ingressctl.core.snapshot import Reader, Snapshot
@@ -24,7 +28,6 @@ class GraphView:
 
     __slots__ = (
         "annotations",
-        "can_stop",
         "generation",
         "labels",
         "leaving",
@@ -35,10 +38,11 @@ class GraphView:
         "ref",
         "spec",
         "status",
+        "stopped",
     )
 
     def __init__(self, raw: Raw, *, can_stop: bool = True) -> None:
-        self.raw, self.can_stop = raw, can_stop
+        self.raw = raw
         self.ref = ref_of(raw)
         self.owner: Owner = owner_of(raw)
         self.name, self.namespace = self.ref.name, self.ref.namespace
@@ -49,11 +53,8 @@ class GraphView:
         self.generation = meta.get("generation")
         self.leaving = meta.get("deletionTimestamp") is not None
         self.spec: Spec = _parse_spec(raw)
-
-    @property
-    def stopped(self) -> bool:
-        """Whether the stop annotation is "true", ignoring case."""
-        return self.can_stop and self.annotations.get(STOP_ANNOTATION, "").lower() == "true"
+        self.stopped = can_stop and has_stop_annotation(self.annotations)
+        """Whether the graph asks for no pods and no routes, and its controller obeys."""
 
 
 def _parse_spec(raw: Raw) -> Spec:

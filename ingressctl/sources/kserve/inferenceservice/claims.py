@@ -41,8 +41,8 @@ def list_claims(obj: Raw, reader: Reader) -> tuple[Claim, ...]:
 
 def _reaches_model_host(obj: Raw, reader: Reader) -> bool:
     try:
-        config, ingress = configuration.load(reader), configuration.load_ingress(reader)
-        mode = deployment_modes.resolve(views.get_view(obj, reader.snapshot), config, reader)
+        ingress = configuration.load_ingress(reader)
+        mode = deployment_modes.resolve(views.get_view(obj, reader.snapshot), reader)
     except configmaps.ConfigError, FieldTypeError:
         return False
     providers = provider_moves.list_in_use(mode, ingress, reader)
@@ -55,7 +55,7 @@ def _list_host_claims(obj: Raw, reader: Reader) -> tuple[Claim, ...]:
         service = views.read(obj, reader)
         if len(service.canaries) > limits.MAX_CANARIES:  # it is rejected, and each has a host
             return claim_priority.build_claims(obj, (), reader, kept=True)
-        mode = deployment_modes.resolve(service, config, reader)
+        mode = deployment_modes.resolve(service, reader)
         names = tuple(_list_public_hosts(service, mode, ingress, reader))
     except configmaps.ConfigError, FieldTypeError, naming.InvalidNameError:
         return claim_priority.build_claims(obj, (), reader, kept=True)
@@ -67,7 +67,7 @@ def _list_host_claims(obj: Raw, reader: Reader) -> tuple[Claim, ...]:
 def list_hosts(obj: Raw, reader: Reader) -> Iterable[str]:
     """Return the public hosts. Raises ConfigError, FieldTypeError or InvalidNameError."""
     service = InferenceService(obj)
-    mode = deployment_modes.resolve(service, configuration.load(reader), reader)
+    mode = deployment_modes.resolve(service, reader)
     if mode == "ModelMesh":
         return ()
     return _list_public_hosts(service, mode, configuration.load_ingress(reader), reader)
@@ -80,7 +80,7 @@ def iter_unclaimed_hosts(obj: Raw, reader: Reader) -> Iterator[str]:
     service, ingress = InferenceService(obj), configuration.load_ingress(reader)
     if ingress.pathTemplate:
         yield from ingress.pathTemplateHosts or (ingress.ingressDomain,)
-    if deployment_modes.resolve(service, configuration.load(reader), reader) == "Knative":
+    if deployment_modes.resolve(service, reader) == "Knative":
         for component, _ in service.components:
             yield component_hosts.render_knative_host(service, component, reader)
 

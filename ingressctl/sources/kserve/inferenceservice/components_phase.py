@@ -80,7 +80,7 @@ def _try_components(scope: ServiceScope, now: datetime) -> ComponentsResult:
 
 
 def _add_components(scope: ServiceScope, result: ComponentsResult, now: datetime) -> None:
-    conflict = deployment_modes.find_conflict(scope.service, scope.mode, scope.config, scope.reader)
+    conflict = deployment_modes.find_conflict(scope.service, scope.mode, scope.reader)
     if conflict:
         raise ComponentError(conflict)
     if scope.mode != "ModelMesh":

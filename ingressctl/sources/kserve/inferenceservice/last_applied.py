@@ -33,8 +33,7 @@ def recover_routes(obj: Raw, reader: Reader) -> tuple[Route, ...]:
         current = views.read(obj, reader)
     except FieldTypeError:
         current = InferenceService({**obj, "spec": {}})
-    config = configuration.load(reader)
-    mode = deployment_modes.resolve(current, config, reader)
+    mode = deployment_modes.resolve(current, reader)
     provider = deployment_modes.select_provider(mode, configuration.load_ingress(reader), reader)
     if provider not in reader.providers or reader.providers[provider].kinds:
         return ()

@@ -11,7 +11,7 @@ and the whole service is reconciled.
 from datetime import datetime
 from typing import TYPE_CHECKING
 
-from ingressctl.api.kserve import held_canaries, kserve_controller, rollouts
+from ingressctl.api.kserve import held_canaries, kserve_controller, modes, rollouts
 from ingressctl.api.kserve.config import configmaps
 from ingressctl.api.kserve.inferenceservices import FieldTypeError, InferenceService
 from ingressctl.api.kserve.releases import Feature
@@ -103,7 +103,7 @@ def build_alias(obj: Raw, *, reader: Reader, now: datetime) -> Outcome:
 def _needs_alias(obj: Raw, reader: Reader) -> bool:
     try:
         service = views.read(obj, reader)
-        mode = deployment_modes.resolve(service, configuration.load(reader), reader)
+        mode = deployment_modes.resolve(service, reader)
     except FieldTypeError, configmaps.ConfigError:
         return False
     return mode == "Standard" and in_cluster.may_be_called(service, reader)
@@ -135,7 +135,7 @@ def _validate_and_build(obj: Raw, reader: Reader, now: datetime) -> Outcome:
     try:
         service = views.read(obj, reader)
         config = configuration.load(reader)
-        deployment_mode = deployment_modes.resolve(service, config, reader)
+        deployment_mode = deployment_modes.resolve(service, reader)
         if should_skip_update(service, config, reader):
             return Outcome(keep=FREEZE)
         if deployment_mode == "ModelMesh" and service.spec.transformer is None:
@@ -147,7 +147,7 @@ def _validate_and_build(obj: Raw, reader: Reader, now: datetime) -> Outcome:
             return rejection.reject_knative_mode(service, reader)
         draft = StatusDraft.of(service, reader)
         draft.conditions.initialise()
-        draft.fields["deploymentMode"] = deployment_mode
+        draft.fields[modes.STATUS_FIELD] = deployment_mode
         rejection.clear(draft.conditions)
         if deployment_mode == "Knative" and not initial_scale.is_valid(service, reader):
             service = service.without_annotation(initial_scale.ANNOTATION)
@@ -239,7 +239,7 @@ def _build_outcome(scope: ServiceScope, components: ComponentsResult) -> Outcome
             *readiness.build_events(scope.service, scope.draft.conditions),
         ),
         findings=(
-            *deployment_modes.check_mode(scope.service, scope.config),
+            *deployment_modes.check_mode(scope.service, scope.reader),
             *components.findings,
             *routing.findings,
         ),
@@ -297,7 +297,7 @@ def _is_written_first(stored: Raw, scope: ServiceScope) -> bool:
 def _record_modelmesh_mode(service: InferenceService, reader: Reader) -> Outcome:
     """Record only the mode. ModelMesh's controller handles services with no transformer."""
     draft = StatusDraft.of(service, reader)
-    draft.fields["deploymentMode"] = "ModelMesh"
+    draft.fields[modes.STATUS_FIELD] = "ModelMesh"
     return Outcome(status=draft.dump(), keep=KEEP_ALL)
 
 

@@ -5,6 +5,7 @@ from dataclasses import dataclass, field
 from typing import Any
 from urllib.parse import urlsplit, urlunsplit
 
+from ingressctl.api.kserve import modes
 from ingressctl.api.kserve.config.configmaps import IngressConfig
 from ingressctl.api.kserve.inferenceservices import DEFAULT_TAG_HEADER, Canary, InferenceService
 from ingressctl.api.kserve.rollout_sizes import Scale
@@ -60,8 +61,8 @@ class StatusDraft:
 
     def reset(self) -> None:
         """Clear everything except the deployment mode."""
-        mode = self.fields.get("deploymentMode")
-        self.fields = {} if mode is None else {"deploymentMode": mode}
+        mode = self.fields.get(modes.STATUS_FIELD)
+        self.fields = {} if mode is None else {modes.STATUS_FIELD: mode}
         self.conditions = Conditions(self.conditions.dependents)
 
     def get_component(self, component: str) -> Mapping[str, Any]:

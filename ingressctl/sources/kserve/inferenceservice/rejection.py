@@ -2,6 +2,7 @@
 
 from ingressctl.api.admission import FieldError
 from ingressctl.api.formats.messages import field_paths
+from ingressctl.api.kserve import modes
 from ingressctl.api.kserve.inferenceservices import (
     MODE_ANNOTATION,
     FieldTypeError,
@@ -91,7 +92,7 @@ def _reject(service: InferenceService, reason: str, message: str, reader: Reader
     ):
         draft.fields.pop("url", None)
     if reason == KNATIVE_MISSING and not draft.fields.get("components"):
-        draft.fields.pop("deploymentMode", None)  # a recorded mode would override the annotation
+        draft.fields.pop(modes.STATUS_FIELD, None)  # a recorded mode would override the annotation
     events = readiness.build_events(service, draft.conditions)
     return Outcome(status=draft.dump(), events=events, keep=KEEP_ALL, ready_condition=_CONDITION)
 

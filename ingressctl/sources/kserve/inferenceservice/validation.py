@@ -7,8 +7,8 @@ because an object that KServe admitted may be serving traffic.
 from collections.abc import Iterator
 
 from ingressctl.api import admission
-from ingressctl.api.admission import FieldError, canaries, modes, size
-from ingressctl.api.kserve.config import configmaps
+from ingressctl.api.admission import FieldError, canaries, size
+from ingressctl.api.kserve import modes
 from ingressctl.api.kserve.inferenceservices import FRAMEWORKS, MODE_ANNOTATION, InferenceService
 from ingressctl.api.kserve.releases import Feature, Features
 from ingressctl.api.refs import Raw
@@ -68,7 +68,7 @@ def _check_kserve_rules(
     Defaulting copies the whole spec, so it only runs where it can change the result.
     """
     annotated = service.annotations.get(MODE_ANNOTATION) or mode
-    annotated = configmaps.LEGACY_MODES.get(annotated, annotated)
+    annotated = modes.normalize(annotated)
     if Feature.NEW_MODE_NAMES in lacking:  # the annotation may be a name that the release ignores
         annotated = modes.spell(mode, lacking)
     annotations = {**service.annotations, MODE_ANNOTATION: annotated}

@@ -13,7 +13,7 @@ from ingressctl.api.kserve.releases import Feature
 from ingressctl.api.refs import Raw, Ref
 from ingressctl.core.kinds import KNATIVE_SERVICE, SERVICE
 from ingressctl.core.snapshot import Reader, Snapshot
-from ingressctl.sources.kserve.common import configuration, deployment_modes, release_gaps
+from ingressctl.sources.kserve.common import deployment_modes, release_gaps
 
 DISABLE_AUTO_UPDATE = "serving.kserve.io/disable-auto-update"
 
@@ -27,7 +27,7 @@ def read(obj: Raw, reader: Reader) -> InferenceService:
         return service
     mode = ""
     with suppress(ConfigError):  # the reconciler reports it
-        mode = deployment_modes.resolve(service, configuration.load(reader), reader)
+        mode = deployment_modes.resolve(service, reader)
     known = release_gaps.drop_unknown_fields(obj, reader)
     can_stop = controller.has(release_gaps.select_stop_feature(obj, mode))
     legacy = () if controller.has(Feature.PLAIN_NAMES) else _list_legacy(service, mode, reader)

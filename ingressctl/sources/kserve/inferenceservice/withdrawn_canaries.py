@@ -9,7 +9,6 @@ from ingressctl.api import limits
 from ingressctl.api.formats.mappings import get_mapping, list_items
 from ingressctl.api.kserve import rollouts
 from ingressctl.api.kserve.inferenceservices import Canary, Component, InferenceService
-from ingressctl.api.kserve.recorded_mode import read_mode
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, version_of
 from ingressctl.api.switches import Switch
@@ -38,7 +37,7 @@ def take_traffic(service: InferenceService, outcome: Outcome, reader: Reader) ->
         return outcome
     if service.stopped or outcome.status is None:
         return outcome
-    mode = read_mode(service.status)
+    mode = service.recorded_mode
     if rollouts.PLAN_ANNOTATION in service.annotations:
         service = rollout_target.with_stored_weight(service, mode)
     draft = StatusDraft.of(service, reader)

@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from functools import partial
 
 from ingressctl.api.formats.mappings import get_mapping
-from ingressctl.api.kserve.inferenceservices import STOP_ANNOTATION
+from ingressctl.api.kserve.inferenceservices import has_stop_annotation
 from ingressctl.api.kserve.releases import Feature
 from ingressctl.api.refs import Raw, Ref, annotations_of, is_terminating, ref_of, uid_of
 from ingressctl.core.kinds import INFERENCE_POOL, LEGACY_INFERENCE_POOL, LLM_INFERENCE_SERVICE
@@ -20,7 +20,7 @@ from ingressctl.sources.kserve.llm_service.merging import MergedService
 
 def is_stopped(obj: Raw) -> bool:
     """Return whether KServe deletes all the objects of a service."""
-    return str(annotations_of(obj).get(STOP_ANNOTATION)).lower() == "true"
+    return has_stop_annotation(annotations_of(obj))
 
 
 def get_group(obj: Raw) -> str:

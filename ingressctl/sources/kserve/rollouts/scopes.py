@@ -16,7 +16,7 @@ def build(obj: Raw, reader: Reader) -> ServiceScope | None:
     """Build a service's scope, or return None if it or the configuration is invalid."""
     try:
         service, config = views.read(obj, reader), configuration.load(reader)
-        mode = deployment_modes.resolve(service, config, reader)
+        mode = deployment_modes.resolve(service, reader)
     except FieldTypeError, ConfigError:
         return None
     # A controller does not know KServe's release, and those before 0.16 still use the old names.

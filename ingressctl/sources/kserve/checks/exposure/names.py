@@ -5,18 +5,17 @@ from itertools import combinations
 from urllib.parse import urlsplit
 
 from ingressctl.api import dns
-from ingressctl.api.admission import modes
 from ingressctl.api.kserve import derived_names, inferencegraphs
 from ingressctl.api.kserve.derived_names import DerivedName
 from ingressctl.api.kserve.inferenceservices import InferenceService
-from ingressctl.api.refs import Owner, Raw, Ref, annotations_of, owner_of, ref_of
+from ingressctl.api.refs import Owner, Ref, annotations_of, owner_of, ref_of
 from ingressctl.core import naming
 from ingressctl.core.kinds import HTTP_ROUTE, KNATIVE_SERVICE, SERVICE
 from ingressctl.core.results.outcome import Finding
+from ingressctl.core.source import effective_mode
 from ingressctl.core.source.checks import get_spec
 from ingressctl.finding_codes import codes
 from ingressctl.sources.kserve.checks.context import KServeContext
-from ingressctl.sources.kserve.common import configuration
 
 
 def check(context: KServeContext) -> Iterator[Finding]:
@@ -26,24 +25,14 @@ def check(context: KServeContext) -> Iterator[Finding]:
         yield from _check_hosts(service, context)
         yield from _check_scheme(service, context)
     for ref, graph in context.list_objects(inferencegraphs.KIND):
-        mode = _resolve_mode(graph, context)
+        mode = effective_mode.resolve(graph, context.reader)
         derived = derived_names.list_for_workload(ref.name, mode, annotations_of(graph))
         yield from _check_name_lengths(ref, derived)
     yield from _check_collisions(context)
 
 
-def _resolve_mode(obj: Raw, context: KServeContext) -> str:
-    """Return an object's deployment mode, from its status, annotations or the default.
-
-    An object that fails to reconcile may have no mode in its status.
-    """
-    deploy = context.reader.config(context.settings.config_namespace, configuration.NAME, "deploy")
-    stored = (obj.get("status") or {}).get("deploymentMode")
-    return modes.resolve(stored, annotations_of(obj), {"deploy": deploy} if deploy else {})
-
-
 def _list_derived_names(service: InferenceService, context: KServeContext) -> Iterator[DerivedName]:
-    mode = _resolve_mode(service.raw, context)
+    mode = effective_mode.resolve(service.raw, context.reader)
     for name, _ in service.components:
         raw = get_spec(service.raw).get(name) or {}
         yield from derived_names.list_for_workload(

@@ -24,7 +24,7 @@ from ingressctl.core.source.visibility_mistakes import LabeledObject
 from ingressctl.extensions import enforceability
 from ingressctl.sources.kserve.checks.context import KServeContext
 from ingressctl.sources.kserve.checks.exposure import access, internal_domain
-from ingressctl.sources.kserve.common import configuration, deployment_modes
+from ingressctl.sources.kserve.common import deployment_modes
 from ingressctl.sources.kserve.inferencegraph.scope import resolve_mode
 from ingressctl.sources.kserve.inferenceservice import views
 
@@ -56,7 +56,7 @@ def check_service(obj: Raw, reader: Reader) -> Iterator[Finding]:
     """Report the ignored visibility settings of an InferenceService."""
     try:
         service = views.get_view(obj, reader.snapshot)
-        mode = deployment_modes.resolve(service, configuration.load(reader), reader)
+        mode = deployment_modes.resolve(service, reader)
     except FieldTypeError, configmaps.ConfigError:
         return  # reported by the reconciler
     yield from access.check_ignored_annotations(obj, reader)
@@ -68,7 +68,7 @@ def check_graph(obj: Raw, reader: Reader) -> Iterator[Finding]:
     """Report the ignored settings of a graph. In Standard mode, only a route makes it public."""
     try:
         graph = view.get_view(obj, reader.snapshot)
-        mode = resolve_mode(graph, configuration.load(reader), reader)
+        mode = resolve_mode(graph, reader)
     except FieldTypeError, configmaps.ConfigError:
         return  # reported by the reconciler
     yield from access.check_ignored_annotations(obj, reader)

@@ -15,9 +15,10 @@ KServe 0.16 to 0.18 also misread a recorded RawDeployment, and stop updating the
 
 from collections.abc import Iterator
 
-from ingressctl.api.admission import modes, updates
-from ingressctl.api.formats.mappings import get_text
-from ingressctl.api.kserve.config import configmaps
+from ingressctl.api.admission import updates
+from ingressctl.api.formats.mappings import get_mapping, get_text
+from ingressctl.api.kserve import modes
+from ingressctl.api.kserve.config import mode_resolution
 from ingressctl.api.kserve.inferenceservices import MODE_ANNOTATION, InferenceService
 from ingressctl.api.kserve.releases import Feature
 from ingressctl.api.refs import format_annotation_path
@@ -35,7 +36,7 @@ def check(context: KServeContext) -> Iterator[Finding]:
     if not (controller.workloads.requires_webhook and controller.has(Feature.RECORDED_MODE)):
         return
     for service in context.services:
-        recorded = get_text(context.base.get(service.ref), "status", "deploymentMode")
+        recorded = modes.read_spelling(get_mapping(context.base.get(service.ref), "status"))
         if recorded and MODE_ANNOTATION not in service.annotations:
             yield from _check_default(service, recorded, context)
         if controller.has(Feature.NEW_MODE_NAMES) and not controller.has(Feature.NORMALIZED_MODE):
@@ -46,8 +47,8 @@ def _check_default(
     service: InferenceService, recorded: str, context: KServeContext
 ) -> Iterator[Finding]:
     """Report a service without a mode annotation whose recorded mode is not the default."""
-    deploy = get_text(context.snapshot.get(context.config_ref), "data", "deploy")
-    default = modes.resolve(None, None, {"deploy": deploy})
+    config = context.snapshot.get(context.config_ref)
+    default = mode_resolution.read_default(lambda key: get_text(config, "data", key))
     # The webhook adds no annotation for Knative mode.
     if default not in ("", "Knative", context.get_mode(service)):
         lacking = context.settings.controller.lacking
@@ -71,7 +72,7 @@ def _check_spelling(
         remedy = updates.suggest_status_patch("Standard")
         yield Finding.of(codes.RELEASE_MISREADS_STORED_MODE, service.ref, remedy=remedy, **releases)
     annotated = service.annotations.get(MODE_ANNOTATION, "")
-    if configmaps.LEGACY_MODES.get(annotated, annotated) != mode:
+    if modes.normalize(annotated) != mode:
         return  # no annotation, or one for another mode, which admission reports
     if controller.has(Feature.MODE_REWRITE):  # the webhook replaces an old name before it compares
         annotated = mode

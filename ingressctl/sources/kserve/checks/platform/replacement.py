@@ -4,7 +4,7 @@ from collections.abc import Iterator
 
 from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.formats.messages import spelling
-from ingressctl.api.kserve import inferenceservices
+from ingressctl.api.kserve import inferenceservices, modes
 from ingressctl.api.refs import Raw, Ref, annotations_of, uid_of
 from ingressctl.core.kinds import LLM_INFERENCE_SERVICE, Resource
 from ingressctl.core.results.outcome import Finding
@@ -68,7 +68,7 @@ def _check_service(ref: Ref, obj: Raw, context: CheckContext) -> Iterator[Findin
     if step is None:
         return
     status = step.outcome.status or {}
-    if status.get("deploymentMode") == "ModelMesh":
+    if modes.read_recorded(status) == "ModelMesh":
         what = "a predictor in ModelMesh mode"
         yield Finding.of(
             codes.OBJECT_NEEDS_KSERVE, ref, what=what, controller="the ModelMesh controller"

@@ -8,8 +8,8 @@ from urllib.parse import urlsplit
 
 from ingressctl.api import calls
 from ingressctl.api.calls import Call
+from ingressctl.api.kserve import modes
 from ingressctl.api.kserve.inferenceservices import KIND, InferenceService
-from ingressctl.api.kserve.recorded_mode import read_mode
 from ingressctl.api.refs import Ref
 from ingressctl.core import naming
 from ingressctl.core.calls import backends
@@ -75,7 +75,7 @@ def _is_bare_gateway_host(call: Call, context: KServeContext) -> bool:
     if context.snapshot.get(Ref(*KNATIVE_SERVICE, *call.target[2:])) or _is_alias(call, context):
         return True
     other = context.snapshot.get(Ref(*KIND, *call.target[2:]))
-    return other is not None and read_mode(other.get("status")) == "Knative"
+    return other is not None and modes.read_recorded(other.get("status")) == "Knative"
 
 
 def _is_alias(call: Call, context: KServeContext) -> bool:

@@ -6,7 +6,7 @@ from typing import NamedTuple
 from ingressctl.api.admission import FieldError
 from ingressctl.api.formats.mappings import list_items
 from ingressctl.api.knative import autoscaler_config, autoscaling, autoscaling_hints
-from ingressctl.api.kserve import inferencegraphs
+from ingressctl.api.kserve import inferencegraphs, modes
 from ingressctl.api.kserve.config import configmaps
 from ingressctl.api.kserve.inferenceservices import MODE_ANNOTATION, InferenceService
 from ingressctl.api.refs import Raw, Ref, annotations_of, uid_of
@@ -78,7 +78,7 @@ def _check(
     ref: Ref, scaled: _Scaled, dropped: frozenset[str], context: KServeContext
 ) -> Iterator[Finding]:
     step = context.steps.get(ref)
-    mode = (step.outcome.status or {}).get("deploymentMode") if step else None
+    mode = modes.read_recorded(step.outcome.status) if step else ""
     if mode == "Standard":
         # Knative mode has no spec.canary.
         has_canary = get_spec(context.snapshot.get(ref) or {}).get("canary")

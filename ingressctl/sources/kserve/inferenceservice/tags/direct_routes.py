@@ -11,7 +11,6 @@ from ingressctl.api.formats.mappings import list_items
 from ingressctl.api.kserve import inferenceservices
 from ingressctl.api.kserve.config.configmaps import ConfigError
 from ingressctl.api.kserve.inferenceservices import InferenceService
-from ingressctl.api.kserve.recorded_mode import read_mode
 from ingressctl.api.refs import Raw
 from ingressctl.core.model import (
     HeaderMatch,
@@ -32,7 +31,7 @@ from ingressctl.sources.kserve.inferenceservice.tags import names, transformers
 def list_routes(obj: Raw, reader: Reader) -> tuple[Route, ...]:
     """Return a route that no provider writes, with a rule for each way to reach a tag."""
     service = inferenceservices.parse_lenient(obj)
-    if service is None or service.stopped or read_mode(service.status) != "Standard":
+    if service is None or service.stopped or service.recorded_mode != "Standard":
         return ()
     with suppress(ConfigError):  # has its own finding
         is_private = visibility.is_unexposed(service, configuration.load_ingress(reader), reader)

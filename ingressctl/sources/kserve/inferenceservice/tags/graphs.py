@@ -33,7 +33,6 @@ from ingressctl.api.formats.mappings import get_mapping, get_text, list_items
 from ingressctl.api.formats.network import urls
 from ingressctl.api.kserve.inferencegraphs import TAG_FILTERS, TagFilter
 from ingressctl.api.kserve.inferenceservices import LATEST_TAG, InferenceService
-from ingressctl.api.kserve.recorded_mode import read_mode
 from ingressctl.api.refs import Raw, Ref, owner_of, ref_of
 from ingressctl.api.switches import Switch
 from ingressctl.core import waits
@@ -286,7 +285,7 @@ def _build_rules(
 def _list_delivered_tags(step: TaggedStep, reader: Reader) -> frozenset[str]:
     """Return the tags whose version answers a step although no route reads the header."""
     service, called = step.service, _identify_callee(step, reader)
-    if read_mode(service.status) != "Standard":
+    if service.recorded_mode != "Standard":
         if called.role == "tag" and called.component == "predictor":
             return frozenset((called.variant,))
         is_fixed = called.role == "revision" and called.component == "predictor"
@@ -314,7 +313,7 @@ def _identify_callee(step: TaggedStep, reader: Reader) -> Identity:
 def _find_address_remedy(step: TaggedStep, reader: Reader) -> str | None:
     """Return the fix if no route reads the header at a step's address."""
     service, called = step.service, _identify_callee(step, reader)
-    mode = read_mode(service.status)
+    mode = service.recorded_mode
     if called.role == "address" or (called.role == "alias" and mode != "Standard"):
         return None
     name = service.name
@@ -346,7 +345,7 @@ def _has_own_host(reader: Reader) -> bool:
 
 def _has_canary(service: InferenceService) -> bool:
     """Return whether a second version has traffic or a tag, or is about to get either."""
-    if read_mode(service.status) != "Knative":
+    if service.recorded_mode != "Knative":
         return bool(service.canaries or list_items(service.status, "canaryStatuses"))
     if len({get_text(item, "revisionName") for item in _list_targets(service)}) > 1:
         return True
@@ -361,7 +360,7 @@ def _list_targets(service: InferenceService) -> list[Raw]:
 
 def _list_tag_hosts(service: InferenceService, reader: Reader) -> dict[str, str]:
     """Return the host of each tag that is not private."""
-    if read_mode(service.status) == "Standard":
+    if service.recorded_mode == "Standard":
         public = names.read(service, "Standard", reader).hosts
         return {**names.list_service_hosts(service, service.canaries, reader), **public}
     predictor = service.object_name("predictor")

@@ -5,7 +5,7 @@ component with its own stop annotation has no objects.
 """
 
 from ingressctl.api.formats.mappings import select_keys
-from ingressctl.api.kserve.inferenceservices import STOP_ANNOTATION, Canary
+from ingressctl.api.kserve.inferenceservices import Canary, has_stop_annotation
 from ingressctl.api.kserve.rollout_sizes import STOPPED
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, ref_of
@@ -286,7 +286,7 @@ def _is_stopped(work: Workload) -> bool:
     """Return whether a component is stopped, by its own annotation or with the service."""
     if work.service.spec.suspend:
         return True
-    return work.service.can_stop and work.annotations.get(STOP_ANNOTATION, "").lower() == "true"
+    return work.service.can_stop and has_stop_annotation(work.annotations)
 
 
 def _raise_if_invalid(work: Workload, problem: str) -> None:

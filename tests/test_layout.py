@@ -58,9 +58,10 @@ def list_modules_with(pattern):
         (r'"Serverless"|NEW_BY_OLD\.get', "api/kserve/modes.py"),
         ('"serving.kserve.io/deploymentMode"', "api/kserve/inferenceservices.py"),
         (r"STOP_ANNOTATION.*\.lower\(\)", "api/kserve/inferenceservices.py"),
+        (r'host\.partition\("\."\)\[0\]|endswith\(f"\.svc\.\{[a-z]', "api/service_hosts.py"),
     ],
 )
-def test_only_one_module_reads_a_raw_key(pattern, module):
+def test_only_one_module_reads_a_raw_key_or_a_service_host(pattern, module):
     """A second reader would sooner or later disagree with the first."""
     assert list_modules_with(pattern) == {module}
 

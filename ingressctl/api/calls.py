@@ -9,7 +9,7 @@ import json
 from collections.abc import Iterable, Iterator
 from typing import Literal
 
-from ingressctl.api import containers
+from ingressctl.api import containers, service_hosts
 from ingressctl.api.formats.mappings import get_list, get_mapping, get_text, list_items
 from ingressctl.api.formats.network import urls
 from ingressctl.api.kinds import (
@@ -88,19 +88,6 @@ def list_calls(obj: Raw) -> tuple[Call, ...]:
     if ref.group_kind == CONFIG_MAP:
         return tuple(_iter_steps(ref, _parse_graph(get_text(obj, "data", GRAPH_FILE))))
     return tuple(_iter_running(obj))
-
-
-def parse_host(host: str, namespace: str) -> Ref | None:
-    """Return the Service that a host names for a pod of the namespace, or None if it is public.
-
-    A pod's name below its Service, as in ``10-0-0-1.iris.ml.svc``, counts as the Service.
-    """
-    labels = host.lower().removesuffix(".").split(".")
-    if "svc" in labels[2:]:
-        labels = labels[: labels.index("svc", 2)][-2:]
-    if len(labels) > 2 or not labels[0]:
-        return None
-    return Ref(*SERVICE, labels[1] if len(labels) == 2 else namespace, labels[0])
 
 
 def list_forwarded_headers(workload: Raw) -> tuple[str, ...]:
@@ -187,7 +174,7 @@ def _build_call(kind: CallerKind, ref: Ref, address: str) -> Call:
         return Call(kind, ref, None, address.lower())
     host = url.host.lower()
     port = url.port if url.authority.endswith(f":{url.port}".encode()) else 0
-    return Call(kind, ref, parse_host(host, ref.namespace), host, port)
+    return Call(kind, ref, service_hosts.resolve(host, ref.namespace), host, port)
 
 
 def _parse_graph(text: str) -> Raw:

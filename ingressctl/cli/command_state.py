@@ -2,6 +2,7 @@
 
 from collections.abc import Iterator
 
+from ingressctl.api import service_hosts
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw
 from ingressctl.cli.inputs.command_context import CommandContext
@@ -70,9 +71,9 @@ def _list_reached(
         model = next((share.model for share in shares if share.variant == tag.tag), "")
         return ((model, 100),) if model else ()
     by_name = {(split.owner.name, split.owner.namespace): split.shares for split in splits}
-    name, _, domain = tag.call.host.partition(":")[0].partition(".")
+    called = service_hosts.parse(tag.call.host.partition(":")[0])
     reached: dict[str, float] = {}
-    for share in by_name.get((name, domain.partition(".")[0]), ()):
+    for share in by_name.get((called.name, called.namespace), ()):
         if share.served:
             model = share.model or share.name
             reached[model] = reached.get(model, 0) + share.served

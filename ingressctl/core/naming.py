@@ -5,7 +5,7 @@ from collections.abc import Collection, Mapping
 from functools import lru_cache
 from urllib.parse import quote
 
-from ingressctl.api import dns
+from ingressctl.api import dns, service_hosts
 from ingressctl.api.formats.go import gotemplate
 from ingressctl.api.kserve.config.template_fields import DOMAIN_MAPS, DOMAIN_STRINGS, PATH_STRINGS
 
@@ -153,7 +153,7 @@ def is_in_cluster(host: str, cluster_domain: str) -> bool:
 
 def select_public(hosts: Collection[str], cluster_domain: str) -> set[str]:
     """Return the hosts, except the in-cluster names among them and their short forms."""
-    internal = (host for host in hosts if host.endswith(f".svc.{cluster_domain}"))
+    internal = (host for host in hosts if service_hosts.is_qualified(host, cluster_domain))
     return set(hosts).difference(*(with_short_forms(host, cluster_domain) for host in internal))
 
 

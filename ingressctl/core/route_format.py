@@ -18,10 +18,10 @@ from typing import TYPE_CHECKING, Any
 
 import orjson
 
+from ingressctl.api import service_hosts
 from ingressctl.api.formats.mappings import get_mapping, list_items
 from ingressctl.api.refs import Raw, Ref, is_alias, ref_of
 from ingressctl.core import naming
-from ingressctl.core.kinds import SERVICE
 from ingressctl.core.model import VARIANT_HEADER, Pairs
 from ingressctl.core.routing.stages import Stage
 from ingressctl.core.values import Value
@@ -52,7 +52,7 @@ class Backend(Value, frozen=True):
     def leads_to(self, name: str) -> bool:
         """Return whether it is the named Service, or a gateway that gets that Service's host."""
         hosts = (value for header, value in self.headers if header.lower() == "host")
-        return name in (self.service.name, *(host.partition(".")[0] for host in hosts))
+        return name in (self.service.name, *(service_hosts.get_name(host) for host in hosts))
 
 
 def leads_to_any(backends: Iterable[Backend], names: Set[str]) -> bool:
@@ -62,13 +62,12 @@ def leads_to_any(backends: Iterable[Backend], names: Set[str]) -> bool:
 
 def parse_service(address: str, namespace: str) -> Ref:
     """Return the Service of a DNS name such as ``iris`` or ``iris.ml.svc.cluster.local``."""
-    name, _, domain = address.partition(".")
-    return Ref(*SERVICE, domain.partition(".")[0] or namespace, name)
+    return service_hosts.parse(address, namespace)
 
 
 def has_service_reference(value: Any, name: str) -> bool:
     """Return whether any nested string is the Service name or a host starting with it."""
-    return any(text.partition(".")[0] == name for text, _ in _iter_strings(value, None))
+    return any(service_hosts.get_name(text) == name for text, _ in _iter_strings(value, None))
 
 
 def is_generation_observed(obj: Raw, conditions: Iterable[Raw]) -> bool | None:

@@ -10,7 +10,7 @@ from dataclasses import dataclass
 import msgspec
 import yaml
 
-from ingressctl.api import dns
+from ingressctl.api import dns, service_hosts
 from ingressctl.api.formats.selectors import LabelSelector, Selector
 from ingressctl.api.records import Record
 from ingressctl.api.refs import Ref
@@ -31,8 +31,7 @@ class ConfiguredGateway(Record):
     @property
     def service(self) -> Ref:
         """The Service that `host` names."""
-        name, namespace, *_ = self.host.split(".")
-        return Ref("", "Service", namespace, name)
+        return service_hosts.parse(self.host)
 
 
 class IstioConfig(Record):

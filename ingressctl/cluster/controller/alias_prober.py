@@ -14,6 +14,7 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from http import HTTPStatus
 
+from ingressctl.api import service_hosts
 from ingressctl.api.comparison.responses import Response
 from ingressctl.api.refs import Raw, Ref, is_alias, ref_of, uid_of
 from ingressctl.cluster.background_task import PerOwnerTask
@@ -72,7 +73,7 @@ class AliasProber(PerOwnerTask[_Probing], alias_probes.AliasProbeLog):
             return
         self.forget(result.ref)
         changed = (ref_of(item).name for item in result.changes.changed if not is_alias(item))
-        if probe and probe.host.partition(".")[0] not in changed:
+        if probe and service_hosts.get_name(probe.host) not in changed:
             probing = self._owners[result.ref] = _Probing(uid_of(obj), probe)
             probing.task = asyncio.create_task(self._repeat(result.ref, probing))
 

@@ -11,7 +11,7 @@ from contextlib import suppress
 from itertools import product
 from typing import Literal
 
-from ingressctl.api import calls
+from ingressctl.api import service_hosts
 from ingressctl.api.calls import Call
 from ingressctl.api.formats.mappings import get_mapping, get_text, list_items
 from ingressctl.api.formats.messages.spelling import build_word_pattern
@@ -97,7 +97,7 @@ def iter_identities(target: Ref, reader: Reader) -> Iterator[Identity]:
         yield from _iter_by_name(target, reader)
         yield from _iter_by_selector(target, get_mapping(service, "spec", "selector"), reader)
         host = get_text(service, "spec", "externalName") if service and is_alias(service) else ""
-        if (following := calls.parse_host(host, target.namespace)) is None:
+        if (following := service_hosts.resolve(host, target.namespace)) is None:
             return
         target = following
 
@@ -126,7 +126,7 @@ def identify_own(obj: Raw, name: str) -> Identity | None:
 def identify_host(obj: Raw, host: str, reader: Reader) -> Identity:
     """Return what a host means to the object that serves it: a tag, a canary, or else itself."""
     owner, status = ref_of(obj), get_mapping(obj, "status")
-    service = calls.parse_host(host, owner.namespace)
+    service = service_hosts.resolve(host, owner.namespace)
     name = service.name if service and service.namespace == owner.namespace else ""
     if name and (found := _match(obj, name, dict(_iter_forms(name, reader)))):
         return found

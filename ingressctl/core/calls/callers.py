@@ -2,7 +2,7 @@
 
 from collections.abc import Iterable, Iterator
 
-from ingressctl.api import calls
+from ingressctl.api import calls, service_hosts
 from ingressctl.api.calls import Call
 from ingressctl.api.kserve.derived_names import ALIAS_SUFFIX
 from ingressctl.api.kserve.inferenceservices import InferenceService
@@ -92,5 +92,5 @@ def _index_routes(reader: Reader) -> dict[Ref, list[Call]]:
 def _iter_targets(route: Raw, reader: Reader) -> Iterator[Ref]:
     """Yield the Services that a route's requests reach, also by a Host that it gives a gateway."""
     for backend in get_format(route, reader.providers).list_backends(route):
-        rewritten = calls.parse_host(backend.rewritten_host, ref_of(route).namespace)
+        rewritten = service_hosts.resolve(backend.rewritten_host, ref_of(route).namespace)
         yield rewritten or backend.service

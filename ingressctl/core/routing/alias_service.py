@@ -3,7 +3,7 @@
 from collections.abc import Iterable
 from typing import Any
 
-from ingressctl.api import calls
+from ingressctl.api import service_hosts
 from ingressctl.api.formats.mappings import get_text, omit_keys
 from ingressctl.api.kserve.derived_names import ALIAS_SUFFIX, CLUSTER_IP_SUFFIX
 from ingressctl.api.refs import Raw, Ref, annotations_of, is_alias, ref_of
@@ -73,7 +73,7 @@ def _leads_to_gateway(obj: Raw) -> bool:
     ref = ref_of(obj)
     if not (ref.name.endswith(ALIAS_SUFFIX) and is_alias(obj)):
         return False
-    target = calls.parse_host(get_text(obj, "spec", "externalName"), ref.namespace)
+    target = service_hosts.resolve(get_text(obj, "spec", "externalName"), ref.namespace)
     return target is None or not is_direct(ref, target)
 
 

@@ -1,5 +1,6 @@
 """Decide whether a route's gateway is known not to exist, for the status and for every command."""
 
+from ingressctl.api import service_hosts
 from ingressctl.api.kserve.config import configmaps
 from ingressctl.api.refs import Ref, ref_of, uid_of
 from ingressctl.core import naming
@@ -41,11 +42,11 @@ def find_missing_service(target: Target, reader: Reader) -> Ref | None:
     host, domain = _get_host(target, reader), reader.settings.cluster_domain
     if not (naming.is_service_host(host) and naming.is_in_cluster(host, domain)):
         return None
-    name, namespace, _ = host.split(".", 2)
-    ref = Ref(*SERVICE, namespace, name)
+    ref = service_hosts.parse(host)
     if reader.exists(ref) or not _find_settings(host, reader):
         return None
-    return ref if reader.has_any(SERVICE, namespace) and presence.is_missing(ref, reader) else None
+    is_known = reader.has_any(SERVICE, ref.namespace)
+    return ref if is_known and presence.is_missing(ref, reader) else None
 
 
 def report(gateway: Ref, route: Ref, owner: Ref, reader: Reader) -> Finding:

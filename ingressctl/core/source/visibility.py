@@ -1,5 +1,6 @@
 """A source's statement of which of an object's hosts may be public."""
 
+from ingressctl.api import service_hosts
 from ingressctl.api.records import Record
 from ingressctl.api.refs import Ref
 from ingressctl.core.results.outcome import Finding, Patch
@@ -52,9 +53,9 @@ class Visibility(Record, kw_only=True):
 
         Components share the names of tags, so the header alone does not identify one.
         """
-        name, _, domain = rewritten_host.partition(".")
-        namespace, _, suffix = domain.partition(".")
-        return not (suffix.startswith("svc.") and f"{name}.{namespace}" in self.public_tag_targets)
+        service = service_hosts.parse(rewritten_host)
+        short = f"{service.name}.{service.namespace}"
+        return not (rewritten_host.startswith(f"{short}.svc.") and short in self.public_tag_targets)
 
     def is_host_private(self, host: str) -> bool:
         """Return whether `public_hosts` or `private_hosts` keeps a host from public gateways."""

@@ -16,6 +16,7 @@ from typing import Any, Literal
 import msgspec
 import orjson
 
+from ingressctl.api import service_hosts
 from ingressctl.api.kserve.inferencegraphs import Spec
 from ingressctl.api.records import Record, replace
 from ingressctl.core.compat.differences import Compat
@@ -147,7 +148,7 @@ def list_step_aliases(graph: str, node: str, step: str, target: Target) -> tuple
 
     They are GRAPH/NODE.STEP, NODE.STEP, STEP, the Service and the InferenceService.
     """
-    service = target.host.partition(".")[0]
+    service = service_hosts.get_name(target.host)
     component = re.sub("-(predictor|transformer)$", "", service)
     name = graph.rpartition("/")[2]
     return f"{name}/{node}.{step}", f"{node}.{step}", step, service, component
@@ -323,7 +324,7 @@ def _redact_headers(headers: Headers, login: bytes) -> Iterator[tuple[str, str]]
 
 def _imitate_model(target: Target, body: bytes) -> bytes:
     """Echo v1 instances as predictions or v2 inputs as outputs, or name the service."""
-    name = target.host.partition(".")[0]
+    name = service_hosts.get_name(target.host)
     try:
         request: Any = orjson.loads(body)
     except orjson.JSONDecodeError:

@@ -6,6 +6,7 @@ A canary that has failed is not awaited, so that a wait after `canary abort` end
 import re
 from collections.abc import Iterator
 
+from ingressctl.api import service_hosts
 from ingressctl.api.kserve.inferenceservices import is_tag_routing_requested
 from ingressctl.api.refs import Ref, annotations_of
 from ingressctl.core.kinds import DEPLOYMENT
@@ -55,7 +56,7 @@ def _is_tag_routed(share: Share, description: Description) -> bool:
     routed = {
         row.host
         for row in accepted
-        if row.backend.partition(":")[0].partition(".")[0] == share.backend
+        if service_hosts.get_name(row.backend.partition(":")[0]) == share.backend
     }
     matches = {
         (row.host, match) for row in accepted for match in re.split("[,+]", row.rule.lower())

@@ -6,6 +6,7 @@ from datetime import datetime
 from itertools import groupby
 from urllib.parse import urlsplit
 
+from ingressctl.api import service_hosts
 from ingressctl.api.kserve import inferenceservices
 from ingressctl.api.kserve.inferenceservices import TAG_ANNOTATION
 from ingressctl.api.records import Record, replace
@@ -216,7 +217,9 @@ def _use_public_url(route: TagRoute, status: Raw, reader: Reader) -> TagRoute:
             if (target.get("tag"), target.get("revisionName")) != (route.tag, revision):
                 continue
             url = urlsplit(str((component if route.header else target).get("url") or ""))
-            if url.netloc and not url.netloc.endswith(f".svc.{reader.settings.cluster_domain}"):
+            if url.netloc and not service_hosts.is_qualified(
+                url.netloc, reader.settings.cluster_domain
+            ):
                 return replace(route, host=url.netloc, scheme=url.scheme, is_local=False)
     return route
 

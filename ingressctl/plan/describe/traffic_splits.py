@@ -9,6 +9,7 @@ from collections.abc import Iterable, Iterator, Mapping
 from contextlib import suppress
 from typing import Any
 
+from ingressctl.api import service_hosts
 from ingressctl.api.formats.mappings import get_text
 from ingressctl.api.kinds import KNATIVE_SERVICE
 from ingressctl.api.knative import ingresses
@@ -323,7 +324,7 @@ def _compute_served_percents(
     """
     rules: dict[tuple[Any, ...], dict[str, float]] = {}
     for row in rows:
-        name = row.backend.partition(":")[0].partition(".")[0]
+        name = service_hosts.get_name(row.backend.partition(":")[0])
         if name in names and row.weight is not None and row.ready != "False":
             rule = rules.setdefault((row.source, row.host, row.rule), {})
             rule[name] = rule.get(name, 0) + row.weight * FULL_PERCENT

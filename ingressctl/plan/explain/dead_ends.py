@@ -1,5 +1,6 @@
 """Decide whether a trace that ends in a 404 proves a fault, or only shows an incomplete input."""
 
+from ingressctl.api import service_hosts
 from ingressctl.api.formats.mappings import get_text
 from ingressctl.api.formats.network import urls
 from ingressctl.api.kserve import inferenceservices
@@ -12,7 +13,6 @@ from ingressctl.core.missing_objects import presence
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.table import Request
 from ingressctl.plan.checks import knative_services
-from ingressctl.plan.routing import cluster_dns
 from ingressctl.plan.routing.gateway_topology import GatewayTopology
 from ingressctl.plan.routing.host_tables import HostTables
 
@@ -40,7 +40,7 @@ def find_remedy(
         if entry != "mesh"
         and next(table.candidates(Request("GET", host, "/", {}, entry)), ("*",))[0] == host
     )
-    ref = cluster_dns.parse_service_host(host, reader.settings.cluster_domain)
+    ref = service_hosts.parse_local(host, reader.settings.cluster_domain)
     if ref is None or not (
         naming.is_service_host(host) or reader.has_any(KNATIVE_SERVICE, ref.namespace)
     ):
@@ -74,7 +74,7 @@ def _find_standard_service(named: Ref, reader: Reader) -> Ref | None:
     """Return the Service that takes the requests for a Standard-mode model of that name."""
     model = reader.get(Ref(*inferenceservices.KIND, *named[2:]))
     host = urls.get_host(get_text(model, "status", "address", "url"))
-    service = cluster_dns.parse_service_host(host, reader.settings.cluster_domain)
+    service = service_hosts.parse_local(host, reader.settings.cluster_domain)
     if service is None or knative_services.is_placeholder(service, reader.snapshot):
         return None
     return service if service != named and reader.exists(service) else None

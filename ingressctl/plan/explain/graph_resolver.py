@@ -5,7 +5,7 @@ from contextlib import suppress
 from typing import TYPE_CHECKING
 from urllib.parse import urlsplit
 
-from ingressctl.api import calls
+from ingressctl.api import calls, service_hosts
 from ingressctl.api.annotations.tag_header import read_tag_header
 from ingressctl.api.formats.network import urls
 from ingressctl.api.kserve import inferencegraphs, inferenceservices
@@ -25,7 +25,7 @@ from ingressctl.core.status import route_status
 from ingressctl.core.values import Value
 from ingressctl.plan.describe import owner_chain
 from ingressctl.plan.explain.model import Explanation
-from ingressctl.plan.routing import cluster_dns, component_calls
+from ingressctl.plan.routing import component_calls
 from ingressctl.plan.routing.component_calls import Call
 from ingressctl.sources.kserve.common import configuration
 from ingressctl.sources.kserve.inferencegraph import router_pod, view
@@ -81,7 +81,7 @@ def find_by_service(service: Service, snapshot: Snapshot) -> Raw | None:
 
 def find_by_host(host: str, snapshot: Snapshot, settings: Settings) -> Raw | None:
     """Return the graph whose router has the given in-cluster host."""
-    ref = cluster_dns.parse_service_host(host, settings.cluster_domain)
+    ref = service_hosts.parse_local(host, settings.cluster_domain)
     return None if ref is None else find_by_service(Service(ref.namespace, ref.name), snapshot)
 
 
@@ -140,7 +140,7 @@ def list_canary_calls(
 
 def _find_call(graph: Raw, host: str, reader: Reader) -> Call | None:
     """Return the call that reaches the predictor: the router's own, or that of a transformer."""
-    target = calls.parse_host(host, ref_of(graph).namespace)
+    target = service_hosts.resolve(host, ref_of(graph).namespace)
     found = backends.identify(target, reader) if target else None
     service = (
         inferenceservices.parse_lenient(obj) if found and (obj := reader.get(found.owner)) else None

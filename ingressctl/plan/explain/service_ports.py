@@ -5,6 +5,7 @@ The route tables ignore that port, because a gateway's Service maps it to the on
 If the input lacks the Service, any port other than 80 makes the result unknown.
 """
 
+from ingressctl.api import service_hosts
 from ingressctl.api.formats.mappings import get_mapping, get_text, list_items
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Ref, is_alias
@@ -26,7 +27,7 @@ def apply(explanation: Explanation, reader: Reader) -> Explanation:
     if explanation.missed or not explanation.private:
         return explanation
     gateway, host = _find_gateway(request, reader)
-    ref = cluster_dns.parse_service_host(host, reader.settings.cluster_domain)
+    ref = service_hosts.parse_local(host, reader.settings.cluster_domain)
     if ref is None:
         gateway, ref = gateway_topology.MESH, _find_direct_service(explanation, reader)
     if ref is None:
@@ -61,7 +62,7 @@ def _find_direct_service(explanation: Explanation, reader: Reader) -> Ref | None
 
 def _find_gateway(request: Request, reader: Reader) -> tuple[str, str]:
     """Return the gateway that a host is an alias of, and the DNS name of its Service, or ""."""
-    ref = cluster_dns.parse_service_host(request.bare_host, reader.settings.cluster_domain)
+    ref = service_hosts.parse_local(request.bare_host, reader.settings.cluster_domain)
     if ref is None:
         return "", ""
     topology = gateway_topology.discover(reader)

@@ -9,6 +9,7 @@ from functools import cache
 from http import HTTPStatus
 from typing import NamedTuple
 
+from ingressctl.api import service_hosts
 from ingressctl.api.records import replace
 from ingressctl.core.access.policy import CLIENT_HEADER
 from ingressctl.core.model import Access, Service, SetHeaders, WeightedBackend
@@ -126,7 +127,7 @@ class Walker:
     def _follow_alias(self, request: Request) -> Request:
         """Return a request to an alias of a predictor as one to that predictor's own Service."""
         reader = self._topology.reader
-        ref = cluster_dns.parse_service_host(request.bare_host, reader.settings.cluster_domain)
+        ref = service_hosts.parse_local(request.bare_host, reader.settings.cluster_domain)
         target = cluster_dns.follow_alias(ref, reader) if ref else None
         if ref is None or target is None or target == ref:
             return request

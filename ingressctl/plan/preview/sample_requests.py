@@ -10,6 +10,7 @@ from collections.abc import Container, Iterator, Mapping
 from datetime import UTC, datetime
 from urllib.parse import urlsplit
 
+from ingressctl.api import service_hosts
 from ingressctl.api.records import Record
 from ingressctl.api.refs import Ref
 from ingressctl.core.provider import Provider
@@ -95,7 +96,7 @@ def list_requests(simulation: Simulation, *, settings: Settings) -> Iterator[Sam
         if not path:
             continue
         internal_url = str((status.get("address") or {}).get("url") or "")
-        local = (urlsplit(url).hostname or "").endswith(f".svc.{settings.cluster_domain}")
+        local = service_hosts.is_qualified(urlsplit(url).hostname or "", settings.cluster_domain)
         external_url = "" if local else url.rstrip("/") + path
         yield SampleRequest(
             result.ref, external_url, (internal_url or url).rstrip("/") + path, call

@@ -10,6 +10,7 @@ The port is that of the URL. Node ports, cluster IPs and addresses in files are 
 
 from collections.abc import Iterable, Iterator
 
+from ingressctl.api import service_hosts
 from ingressctl.api.formats.mappings import get_list, get_mapping, get_text, list_items
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, controller_of, ref_of
@@ -19,7 +20,7 @@ from ingressctl.core.routing import gateway_services
 from ingressctl.core.snapshot import Reader
 from ingressctl.plan.installation import controllers
 from ingressctl.plan.probe.addresses import Address, Gateway
-from ingressctl.plan.routing import cluster_dns, pod_templates
+from ingressctl.plan.routing import pod_templates
 from ingressctl.plan.traffic import backend_owners
 from ingressctl.plan.traffic.routing_state import RoutingState
 from ingressctl.providers.istio import gateways as istio_gateways
@@ -99,7 +100,7 @@ class Discovery:
 
         Outside the cluster, such an address may belong to something else.
         """
-        if host.endswith(f".svc.{self.stored.settings.cluster_domain}"):
+        if service_hosts.is_qualified(host, self.stored.settings.cluster_domain):
             return True
         return any(
             get_text(obj, "spec", "clusterIP") == host and host not in _iter_external(obj)
@@ -123,8 +124,7 @@ class Discovery:
                 host for host, name in self._state.topology.by_host.items() if name == gateway.name
             )
             refs = (
-                cluster_dns.parse_service_host(host, reader.settings.cluster_domain)
-                for host in hosts
+                service_hosts.parse_local(host, reader.settings.cluster_domain) for host in hosts
             )
             services = [reader.get(ref) for ref in refs if ref]
         return list(filter(None, services))

@@ -3,6 +3,7 @@
 A pod's resolver expands ``name.ns`` and ``name.ns.svc``, so both short forms are accepted.
 """
 
+from ingressctl.api import service_hosts
 from ingressctl.api.formats.mappings import get_text
 from ingressctl.api.kserve.derived_names import ALIAS_SUFFIX
 from ingressctl.api.refs import Ref
@@ -21,7 +22,7 @@ def build_direct_hop(
     request: Request, losers: tuple[SkippedRule, ...], reader: Reader
 ) -> Hop | None:
     """Return a hop straight to the Service named by the host, or None if it is missing."""
-    ref = parse_service_host(request.bare_host, reader.settings.cluster_domain)
+    ref = service_hosts.parse_local(request.bare_host, reader.settings.cluster_domain)
     if ref is None or reader.get(ref) is None:
         return None
     _, _, port = request.host.rpartition(":")
@@ -37,7 +38,7 @@ def follow_alias(ref: Ref, reader: Reader) -> Ref:
     """Return the predictor's Service if `ref` is an alias that leads there, and otherwise `ref`."""
     stored = reader.get(ref) if ref.name.endswith(ALIAS_SUFFIX) else None
     host = get_text(stored, "spec", "externalName")
-    target = parse_service_host(host, reader.settings.cluster_domain)
+    target = service_hosts.parse_local(host, reader.settings.cluster_domain)
     return target if target and alias_service.is_direct(ref, target) else ref
 
 
@@ -49,12 +50,5 @@ def is_local_host(request: Request, reader: Reader) -> bool:
 
 def is_service(request: Request, reader: Reader) -> bool:
     """Return whether the request's host is the DNS name of an existing Service."""
-    ref = parse_service_host(request.bare_host, reader.settings.cluster_domain)
+    ref = service_hosts.parse_local(request.bare_host, reader.settings.cluster_domain)
     return ref is not None and reader.get(ref) is not None
-
-
-def parse_service_host(host: str, cluster_domain: str) -> Ref | None:
-    """Return the Service that ``name.ns``, ``name.ns.svc`` or the full name refers to."""
-    bare = host.rstrip(".").removesuffix(f".{cluster_domain}").removesuffix(".svc")
-    name, _, namespace = bare.partition(".")
-    return Ref("", "Service", namespace, name) if namespace and "." not in namespace else None

@@ -7,7 +7,7 @@ the client's headers, unless a transformer declares that it forwards the tag hea
 from collections.abc import Mapping
 from contextlib import suppress
 
-from ingressctl.api import calls
+from ingressctl.api import calls, service_hosts
 from ingressctl.api.annotations.tag_header import read_tag_header
 from ingressctl.api.kserve import inferenceservices
 from ingressctl.api.kserve.config.configmaps import ConfigError
@@ -91,7 +91,7 @@ def build_request(
     request = Request("POST", call.host, path, {call.tag_header: tag} if tag else {})
     name, colon, port = call.host.partition(":")
     resolved = name if "." in name else f"{name}.{call.service.namespace}"
-    ref = cluster_dns.parse_service_host(resolved, topology.reader.settings.cluster_domain)
+    ref = service_hosts.parse_local(resolved, topology.reader.settings.cluster_domain)
     if ref is None:  # any gateway may serve it
         return request
     # The resolver completes a bare name, but a gateway still gets it in the Host header.

@@ -3,6 +3,7 @@
 from collections.abc import Iterator, Mapping
 from typing import NamedTuple
 
+from ingressctl.api import service_hosts
 from ingressctl.api.formats.mappings import get_list, get_mapping
 from ingressctl.api.knative import ports
 from ingressctl.api.kserve import route_labels
@@ -16,7 +17,7 @@ from ingressctl.core.snapshot import Reader
 from ingressctl.extensions.second_hop.envoy_hop import ENVOY
 from ingressctl.plan.checks import knative_services
 from ingressctl.plan.installation import controllers
-from ingressctl.plan.routing import cluster_dns, pod_templates
+from ingressctl.plan.routing import pod_templates
 from ingressctl.plan.routing.gateway_topology import MESH, GatewayTopology
 from ingressctl.providers.gateway_api import implementations
 from ingressctl.providers.gateway_api.envoy_gateway import behavior
@@ -126,7 +127,7 @@ def _list_service_namespaces(
         if selector.items() <= pod_templates.get_selector(service).items():
             yield ref_of(service).namespace
     for host, gateway in topology.by_host.items():
-        ref = cluster_dns.parse_service_host(host, reader.settings.cluster_domain)
+        ref = service_hosts.parse_local(host, reader.settings.cluster_domain)
         if ref and gateway == entry:
             yield ref.namespace
 

@@ -8,6 +8,7 @@ from collections.abc import Container, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Literal
 
+from ingressctl.api import service_hosts
 from ingressctl.api.formats.mappings import get_mapping, get_text, list_items
 from ingressctl.api.knative import ingresses, keys
 from ingressctl.api.kserve.config import configmaps
@@ -32,7 +33,6 @@ from ingressctl.core.snapshot import Reader
 from ingressctl.core.table import Table
 from ingressctl.extensions.second_hop import envoy_hop
 from ingressctl.plan.checks import knative_services
-from ingressctl.plan.routing import cluster_dns
 from ingressctl.providers.contour import config as contour_config
 from ingressctl.providers.envoy.knative import gateways as envoy_gateways
 from ingressctl.providers.istio.gateways import qualify_name
@@ -81,7 +81,7 @@ class GatewayTopology(Record):
         if entry not in self.shared:
             return False
         domain = self.reader.settings.cluster_domain
-        ref = cluster_dns.parse_service_host(host, domain)
+        ref = service_hosts.parse_local(host, domain)
         return is_in_cluster(host, domain) or bool(ref and self.reader.exists(ref))
 
     def ignores_ports(self, entry: str, host: str = "") -> bool:
@@ -126,7 +126,7 @@ class GatewayTopology(Record):
 
     def is_addressed(self, entry: str, host: str) -> bool:
         """Return whether clients that call an in-cluster host connect to a gateway."""
-        ref = cluster_dns.parse_service_host(host, self.reader.settings.cluster_domain)
+        ref = service_hosts.parse_local(host, self.reader.settings.cluster_domain)
         return entry == MESH or bool(ref and self.find_gateway(Service(*ref[2:])) == entry)
 
     def select_table(self, entry: str, tables: Sequence[Table]) -> Table:
@@ -166,7 +166,7 @@ class GatewayTopology(Record):
     def _find_behind_placeholder(self, host: str) -> str:
         """Return the local gateway if the host is that of a Knative Service."""
         domain = self.reader.settings.cluster_domain
-        ref = cluster_dns.parse_service_host(host, domain)
+        ref = service_hosts.parse_local(host, domain)
         if ref is None or not host.endswith(domain) or not self.knative_local:
             return ""
         obj = self.reader.get(ref)

@@ -2,6 +2,7 @@
 
 from typing import Any
 
+from ingressctl.api import service_hosts
 from ingressctl.api.formats.mappings import get_mapping, get_text
 from ingressctl.api.knative import names
 from ingressctl.api.knative.admission import defaulting
@@ -125,7 +126,7 @@ def predict_url(obj: Raw, reader: Reader, tag: str = "") -> str:
     except naming.InvalidNameError, ConfigError:
         return ""
     was_secure = str((obj.get("status") or {}).get("url")).startswith("https:")
-    is_local = host.endswith(f".svc.{reader.settings.cluster_domain}")
+    is_local = service_hosts.is_qualified(host, reader.settings.cluster_domain)
     return f"{'https' if was_secure and not is_local else 'http'}://{host}"
 
 

@@ -6,6 +6,7 @@ from functools import cache, partial
 from typing import NamedTuple
 from urllib.parse import urlsplit
 
+from ingressctl.api import service_hosts
 from ingressctl.api.formats.mappings import get_text
 from ingressctl.api.kserve import inferencegraphs, inferenceservices
 from ingressctl.api.kserve.inferenceservices import DEFAULT_TAG_HEADER
@@ -16,7 +17,7 @@ from ingressctl.core.routing import knative_hosts
 from ingressctl.core.status import private_tags
 from ingressctl.core.table import Hop, Request
 from ingressctl.plan.explain.walker import Step
-from ingressctl.plan.routing import cluster_dns, gateway_topology
+from ingressctl.plan.routing import gateway_topology
 from ingressctl.plan.traffic import backend_owners
 from ingressctl.plan.traffic.routing_state import RoutingState
 
@@ -58,7 +59,7 @@ class Arrivals:
     def _find_private_placeholder(self, step: Step) -> Ref | None:
         """Return the labeled placeholder that a step selects, by its host or by the tag header."""
         reader = self._reader
-        ref = cluster_dns.parse_service_host(step.request.bare_host, reader.settings.cluster_domain)
+        ref = service_hosts.parse_local(step.request.bare_host, reader.settings.cluster_domain)
         if ref is None or not isinstance(step.answer, Hop):
             return None
         headers = (header for item in step.answer.rule.matches for header in item.match.headers)

@@ -2,6 +2,7 @@
 
 from collections.abc import Iterator, Mapping
 
+from ingressctl.api import service_hosts
 from ingressctl.api.formats.mappings import get_text
 from ingressctl.api.knative import keys
 from ingressctl.api.kserve import route_labels
@@ -12,7 +13,7 @@ from ingressctl.core.snapshot import Reader
 from ingressctl.plan.checks import knative_services
 from ingressctl.plan.describe import owner_chain
 from ingressctl.plan.explain import pool_members
-from ingressctl.plan.routing import cluster_dns, gateway_topology, pod_templates
+from ingressctl.plan.routing import gateway_topology, pod_templates
 
 MAX_ALIASES = 8
 """The limit for ExternalName Services that name each other, and so can form a cycle."""
@@ -55,7 +56,7 @@ def _resolve_aliases(target: Target, reader: Reader) -> Ref | None:
     """Return the Service at which a target's DNS name ends, or None if that is not a Service."""
     host = gateway_topology.get_dns_name(target, reader)
     for _ in range(MAX_ALIASES):
-        ref = cluster_dns.parse_service_host(host, reader.settings.cluster_domain)
+        ref = service_hosts.parse_local(host, reader.settings.cluster_domain)
         service = reader.get(ref) if ref else None
         if service is None or not is_alias(service):
             return ref

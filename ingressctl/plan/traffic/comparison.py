@@ -9,6 +9,7 @@ from collections import defaultdict
 from collections.abc import Iterator, Mapping
 from typing import NamedTuple
 
+from ingressctl.api import service_hosts
 from ingressctl.api.kserve import inferencegraphs, inferenceservices
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Ref, controller_ref, is_alias
@@ -468,7 +469,7 @@ def _is_accidental(state: RoutingState, request: Request, found: Destination) ->
 
 def _is_called_directly(state: RoutingState, request: Request, routed: Destination) -> bool:
     """Return whether pods reach the host in a state that has no route for it."""
-    ref = cluster_dns.parse_service_host(request.host, state.reader.settings.cluster_domain)
+    ref = service_hosts.parse_local(request.host, state.reader.settings.cluster_domain)
     if ref and cluster_dns.follow_alias(ref, state.reader) != ref:
         return True
     items = state.find_virtual_hosts(request.host)

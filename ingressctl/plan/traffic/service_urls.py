@@ -5,6 +5,7 @@ from contextlib import suppress
 from typing import NamedTuple
 from urllib.parse import urlsplit
 
+from ingressctl.api import service_hosts
 from ingressctl.api.formats.mappings import get_text
 from ingressctl.api.refs import Ref, controller_of, controller_ref, ref_of
 from ingressctl.core import naming
@@ -104,7 +105,7 @@ def _parse(url: str, *states: RoutingState) -> _Address | None:
     with suppress(ValueError):
         parts = urlsplit(url)
         host, port = parts.hostname or "", parts.port or cluster_dns.HTTP_PORT
-        ref = cluster_dns.parse_service_host(host, states[0].reader.settings.cluster_domain)
+        ref = service_hosts.parse_local(host, states[0].reader.settings.cluster_domain)
         if ref and not any(host in state.hosts for state in states):
             request = Request("POST", parts.netloc, "/", {}, MESH, "http", port)
             return _Address(request, WeightedBackend(Service(ref.namespace, ref.name), port))

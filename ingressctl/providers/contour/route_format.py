@@ -4,6 +4,7 @@ from collections.abc import Iterator, Set
 from datetime import datetime
 from itertools import filterfalse
 
+from ingressctl.api import service_hosts
 from ingressctl.api.formats.mappings import get_mapping, list_items
 from ingressctl.api.knative import ingresses
 from ingressctl.api.refs import Raw, Ref, ref_of
@@ -36,7 +37,7 @@ class HttpProxyFormat(RouteFormat):
         """
         namespace, hosts = ref_of(obj).namespace, self.list_hosts(obj)
         full = (
-            naming.internal_host(host.partition(".")[0], namespace, cluster_domain)
+            naming.internal_host(service_hosts.get_name(host), namespace, cluster_domain)
             for host in hosts
         )
         return naming.select_public((*hosts, *full), cluster_domain)

@@ -2,6 +2,7 @@
 
 from collections.abc import Iterable, Iterator
 
+from ingressctl.api import service_hosts
 from ingressctl.api.refs import Raw, Ref
 from ingressctl.core.model import RewriteHost, Route, Rule, Service
 from ingressctl.core.route_format import parse_service
@@ -32,7 +33,7 @@ def _iter_backends(rule: Rule, namespace: str) -> Iterator[tuple[Ref, int]]:
         ref = target.ref if isinstance(target, Service) else parse_service(target.host, namespace)
         yield ref, split.port
     if rewrite := rule.filter(RewriteHost):
-        yield Service(namespace, rewrite.host.partition(".")[0]).ref, 80
+        yield Service(namespace, service_hosts.get_name(rewrite.host)).ref, 80
 
 
 def _build_ports(service: str, numbers: set[int]) -> list[Raw]:

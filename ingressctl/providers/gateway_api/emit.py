@@ -6,7 +6,7 @@ Each host group gets its own HTTPRoute, because rules apply to all hostnames of 
 import re
 from typing import Any
 
-from ingressctl.api import dns
+from ingressctl.api import dns, service_hosts
 from ingressctl.api.formats.mappings import omit_empty
 from ingressctl.api.refs import Raw
 from ingressctl.core import emitting
@@ -197,5 +197,5 @@ def get_backend_name(split: WeightedBackend, namespace: str) -> tuple[str, str]:
     target = split.target
     if not isinstance(target, External):
         return target.name, target.namespace
-    name, _, rest = target.host.partition(".")
-    return name, rest.partition(".")[0] or namespace
+    service = service_hosts.parse(target.host, namespace)
+    return service.name, service.namespace

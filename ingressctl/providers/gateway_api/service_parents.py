@@ -2,6 +2,7 @@
 
 from typing import Any
 
+from ingressctl.api import service_hosts
 from ingressctl.api.refs import Raw, Ref
 from ingressctl.core import naming
 from ingressctl.core.model import HostGroup
@@ -15,7 +16,7 @@ def build_parent_ref(group: HostGroup) -> dict[str, Any]:
 
 def get_name(group: HostGroup) -> str:
     """Return the name of the Service that a group is bound to."""
-    return group.hosts[0].name.partition(".")[0]
+    return service_hosts.get_name(group.hosts[0].name)
 
 
 def is_service(parent: Raw) -> bool:

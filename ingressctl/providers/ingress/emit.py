@@ -2,6 +2,7 @@
 
 from typing import Any
 
+from ingressctl.api import service_hosts
 from ingressctl.core import emitting
 from ingressctl.core.model import HostGroup, Match, Route, Rule, Service, WeightedBackend
 from ingressctl.core.provider_support.losses import has_lost_split, merge
@@ -65,7 +66,7 @@ def _build_path_match(match: Match) -> dict[str, str]:
 
 def _build_backend(split: WeightedBackend) -> dict[str, Any]:
     target = split.target
-    name = target.name if isinstance(target, Service) else target.host.partition(".")[0]
+    name = target.name if isinstance(target, Service) else service_hosts.get_name(target.host)
     return {"service": {"name": name, "port": {"number": split.port}}}
 
 

@@ -8,6 +8,7 @@ Names follow `core.model`. A template receives `route` and, depending on the pro
 from collections.abc import Iterator
 from typing import Any
 
+from ingressctl.api import service_hosts
 from ingressctl.api.refs import Raw, Ref
 from ingressctl.core.model import (
     Cors,
@@ -205,8 +206,8 @@ def resolve_service_port(
 def _convert_split(split: WeightedBackend) -> dict[str, Any]:
     target = split.target
     if isinstance(target, External):
-        name, _, rest = target.host.partition(".")
-        backend = {"service": name, "namespace": rest.partition(".")[0], "external": True}
+        service = service_hosts.parse(target.host)
+        backend = {"service": service.name, "namespace": service.namespace, "external": True}
     else:
         backend = {"service": target.name, "namespace": target.namespace, "external": False}
     return {

@@ -28,6 +28,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import NamedTuple
 
+from ingressctl.api import service_hosts
 from ingressctl.api.knative.autoscaler_config import AutoscalerConfig
 from ingressctl.api.kserve.config.configmaps import ConfigError
 from ingressctl.api.records import Record, replace
@@ -115,7 +116,7 @@ class CommandBackends:
     def suggest_name(self, target: str) -> str:
         """Return the name of the Service that an unused target is a misspelling of, or ""."""
         known = {*self._parents.values(), *(service.name for service in self._parents)}
-        name = target.partition(".")[0]
+        name = service_hosts.get_name(target)
         return "" if name in known else "".join(difflib.get_close_matches(name, known, n=1))
 
     def report_output(self, failed: Service | None) -> None:

@@ -12,6 +12,7 @@ from typing import Any
 
 import msgspec
 
+from ingressctl.api import service_hosts
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, annotations_of, ref_of
 from ingressctl.api.switches import Switch
@@ -94,7 +95,9 @@ def _resolve_weights(
         # If the weights changed after they were saved, the live ones cover all traffic.
         untouched = _restrict_weights(saved, live, stable) == live
         known = saved if untouched else {**dict.fromkeys(saved, 0), **live}
-    removed = [name for name in known if name not in names and name.partition(".")[0] in canaries]
+    removed = [
+        name for name in known if name not in names and service_hosts.get_name(name) in canaries
+    ]
     to_save = _restrict_weights(known, names + removed, stable) if removed else {}
     return _restrict_weights(known, names, stable), to_save
 

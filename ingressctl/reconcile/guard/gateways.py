@@ -6,9 +6,10 @@ lack the permission to read a gateway. That one counts as missing too, and the o
 
 from collections.abc import Mapping
 
+from ingressctl.api import service_hosts
 from ingressctl.api.refs import Ref
 from ingressctl.core import naming
-from ingressctl.core.kinds import GATEWAY, INGRESS_CLASS, ISTIO_GATEWAY, SERVICE
+from ingressctl.core.kinds import GATEWAY, INGRESS_CLASS, ISTIO_GATEWAY
 from ingressctl.core.model import External
 from ingressctl.core.routing import knative_gateways
 from ingressctl.core.snapshot import Reader
@@ -68,5 +69,4 @@ def _list_gateways(qualified_name: str) -> tuple[Ref, ...]:
 def _list_services(host: str, cluster_domain: str) -> tuple[Ref, ...]:
     if not (naming.is_service_host(host) and naming.is_in_cluster(host, cluster_domain)):
         return ()
-    name, namespace, _ = host.split(".", 2)
-    return (Ref(*SERVICE, namespace, name),)
+    return (service_hosts.parse(host),)

@@ -2,6 +2,7 @@
 
 from collections.abc import Container, Iterable, Mapping
 
+from ingressctl.api import service_hosts
 from ingressctl.api.knative import ingresses
 from ingressctl.api.kserve.derived_names import ALIAS_SUFFIX
 from ingressctl.api.records import replace
@@ -169,4 +170,4 @@ def omit_alias(names: set[str], owner: Ref) -> set[str]:
 def is_cluster_local(host: str, owner: Ref, cluster_domain: str) -> bool:
     """Return whether a host is an in-cluster name, in its full or a short form."""
     short = f"{owner.name}.{owner.namespace}"
-    return host.endswith(f".svc.{cluster_domain}") or host in (short, f"{short}.svc")
+    return service_hosts.is_qualified(host, cluster_domain) or host in (short, f"{short}.svc")

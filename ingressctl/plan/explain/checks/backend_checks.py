@@ -2,6 +2,7 @@
 
 from collections.abc import Iterator
 
+from ingressctl.api import service_hosts
 from ingressctl.api.refs import Raw, Ref, controller_ref, is_alias, ref_of
 from ingressctl.core import naming
 from ingressctl.core.kinds import DESTINATION_RULE, HTTP_ROUTE
@@ -16,7 +17,6 @@ from ingressctl.plan.checks import knative_rejections, knative_services
 from ingressctl.plan.checks.routes import cross_namespace
 from ingressctl.plan.explain.checks import gateway_checks, service_checks
 from ingressctl.plan.explain.model import Attempt, Branch, walk
-from ingressctl.plan.routing import cluster_dns
 from ingressctl.plan.routing.gateway_topology import MESH, GatewayTopology
 from ingressctl.providers.gateway_api import backends
 from ingressctl.providers.gateway_api.provider import is_granted_by_controller
@@ -60,7 +60,7 @@ def _find_service(branch: Branch, reader: Reader) -> Ref | None:
     target = branch.split.target
     if isinstance(target, Service):
         return target.ref
-    return cluster_dns.parse_service_host(target.host, reader.settings.cluster_domain)
+    return service_hosts.parse_local(target.host, reader.settings.cluster_domain)
 
 
 def _list_gateways(attempt: Attempt, topology: GatewayTopology) -> Iterator[str]:
@@ -116,7 +116,7 @@ def _resolve_alias(service: Raw | None, reader: Reader) -> Raw | None:
     if service is None or not is_alias(service):
         return service
     host = str(service["spec"].get("externalName"))
-    ref = cluster_dns.parse_service_host(host, reader.settings.cluster_domain)
+    ref = service_hosts.parse_local(host, reader.settings.cluster_domain)
     return reader.get(ref) if ref else None
 
 

@@ -7,6 +7,7 @@ Gateways that select the same pods and port.
 from collections.abc import Iterator
 from itertools import product
 
+from ingressctl.api import service_hosts
 from ingressctl.api.refs import Raw, controller_of, ref_of
 from ingressctl.core.kinds import DEPLOYMENT, GATEWAY, ISTIO_GATEWAY, SERVICE
 from ingressctl.core.missing_objects import presence
@@ -80,7 +81,7 @@ def _check(entry: str, topology: GatewayTopology) -> Iterator[Finding]:
             codes.LOCAL_GATEWAY_IS_PUBLIC, ref_of(gateway), reason=reason, remedy=remedy
         )
     for host in (host for name, host in topology.knative_local if name == entry):
-        name = cluster_dns.parse_service_host(host, reader.settings.cluster_domain)
+        name = service_hosts.parse_local(host, reader.settings.cluster_domain)
         if service := name and reader.get(name):
             yield from service_checks.check(service, cluster_dns.HTTP_PORT, reader)
             yield from check_service_port(entry, service, cluster_dns.HTTP_PORT, reader)

@@ -1,6 +1,6 @@
 """Find what keeps a request from its backend's pods although a route forwards it."""
 
-from ingressctl.api import calls
+from ingressctl.api import service_hosts
 from ingressctl.api.formats.mappings import get_list, get_mapping, get_text
 from ingressctl.api.records import Record, replace
 from ingressctl.api.refs import Ref
@@ -87,12 +87,12 @@ class Outages:
         if call is None or knative_services.find_revision_owner(backend.ref, reader.snapshot):
             return None
         request = component_calls.build_request(call, "/", self._topology)
-        called = calls.parse_host(request.bare_host, backend.namespace)
+        called = service_hosts.resolve(request.bare_host, backend.namespace)
         # A call that passes a gateway is traced by itself, with the gateway as the client.
         if request.entry != MESH or called is None:
             return None
         alias = get_text(reader.get(called), "spec", "externalName")
-        called = calls.parse_host(alias, called.namespace) or called
+        called = service_hosts.resolve(alias, called.namespace) or called
         if not reader.exists(called):
             return None
         pods, _ = connection_ends.list_servers(backend.ref, 0, reader)[0]

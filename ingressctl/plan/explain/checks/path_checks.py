@@ -2,6 +2,7 @@
 
 from collections.abc import Iterator
 
+from ingressctl.api import service_hosts
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Ref, controller_of, labels_of, ref_of
 from ingressctl.api.switches import Switch
@@ -24,7 +25,6 @@ from ingressctl.plan.explain.checks import (
     timeout_order,
 )
 from ingressctl.plan.explain.model import Attempt, Leaf, iter_leaves, walk
-from ingressctl.plan.routing import cluster_dns
 from ingressctl.plan.routing.gateway_topology import GatewayTopology
 from ingressctl.providers.istio import gateways, workloads
 
@@ -129,7 +129,7 @@ def _check_backend_policies(leaf: Leaf, topology: GatewayTopology) -> Iterator[F
     target = branch.split.target
     at_gateway = bool(topology.find_gateway(target))
     if at_gateway:  # the trace ended early, so the Host identifies the backend
-        ref = cluster_dns.parse_service_host(branch.host, reader.settings.cluster_domain)
+        ref = service_hosts.parse_local(branch.host, reader.settings.cluster_domain)
     else:
         ref = target.ref if isinstance(target, Service) else None
     if ref is None:

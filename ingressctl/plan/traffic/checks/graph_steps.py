@@ -6,6 +6,7 @@ The reconciler resolves `serviceName` and `graphName`, but takes a `serviceUrl` 
 from collections.abc import Iterator
 from urllib.parse import urlsplit
 
+from ingressctl.api import service_hosts
 from ingressctl.api.admission.graphs import locations
 from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.kserve import inferencegraphs, inferenceservices
@@ -58,7 +59,7 @@ def _describe_failure(url: str, graph: Raw, tracer: Tracer) -> Failure | None:
     # The router's resolver completes a bare name with the graph's namespace.
     is_bare = "." not in host
     host = f"{host}.{namespace}.svc" if is_bare else host
-    service = cluster_dns.parse_service_host(host, reader.settings.cluster_domain)
+    service = service_hosts.parse_local(host, reader.settings.cluster_domain)
     if service is None or parts.scheme != "http":
         return None
     if is_bare and _is_routed_by_host(service, tracer) and not mesh.has_sidecar(graph, reader):

@@ -7,6 +7,7 @@ from collections.abc import Iterator, Sequence
 from functools import partial
 from itertools import chain, islice, product
 
+from ingressctl.api import service_hosts
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, kind_of, ref_of
 from ingressctl.core import findings
@@ -154,7 +155,9 @@ class UrlChecker:
             return private
         # A model's host resolves to a Service or to a gateway that names it, not to a catch-all.
         is_named = any(attempt.answer.virtual_host == host for attempt in attempts)
-        is_in_cluster = host.endswith(f".svc.{self._context.reader.settings.cluster_domain}")
+        is_in_cluster = service_hosts.is_qualified(
+            host, self._context.reader.settings.cluster_domain
+        )
         if url.is_published and (is_named or is_in_cluster):
             return [attempt for attempt in attempts if attempt.answer.virtual_host != "*"]
         return attempts

@@ -3,6 +3,7 @@
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from typing import Any
 
+from ingressctl.api import service_hosts
 from ingressctl.api.formats.mappings import omit_empty
 from ingressctl.api.knative import ingresses, names
 from ingressctl.api.knative.ingresses import CLUSTER_LOCAL, KIngress, Path, Rule, Split, Visibility
@@ -34,7 +35,7 @@ def build_for_mesh(ingress: KIngress, gateways: GatewayNames, reader: Reader) ->
     """Return the VirtualService for sidecars, or None if there is no cluster-local host."""
     domain = reader.settings.cluster_domain
     hosts: Collection[str] = {
-        host for host in _iter_hosts(ingress.rules) if host.endswith(f".svc.{domain}")
+        host for host in _iter_hosts(ingress.rules) if service_hosts.is_qualified(host, domain)
     }
     if not hosts:
         return None

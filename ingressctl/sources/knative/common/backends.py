@@ -12,7 +12,7 @@ namespace is served, because that is how Knative publishes a private service und
 
 from collections.abc import Iterable, Iterator
 
-from ingressctl.api import limits
+from ingressctl.api import limits, service_hosts
 from ingressctl.api.formats.mappings import get_mapping, list_items
 from ingressctl.api.knative import ingresses, keys, names
 from ingressctl.api.kserve import inferencegraphs, inferenceservices, route_labels
@@ -151,7 +151,8 @@ class BackendSearch:
 
     def _visit_host(self, host: str) -> None:
         """Follow a Host header to the objects that it names, and to the KIngresses that have it."""
-        name, namespace, *_ = f"{host}.".split(".")
+        service = service_hosts.parse(host)
+        namespace, name = service.namespace, service.name
         for kind in (*HOLDERS, SERVICE):
             self._reach(Ref(*kind, namespace, name))
         for ref in dict.fromkeys((Ref(*ingresses.KIND, namespace, name), *self._find_owners(host))):

@@ -14,6 +14,7 @@ that label, the host would be public without keys in between.
 from collections.abc import Iterator, Sequence, Set
 from typing import TYPE_CHECKING
 
+from ingressctl.api import service_hosts
 from ingressctl.api.knative import ingresses, keys
 from ingressctl.api.knative.ingresses import Path, Rule
 from ingressctl.api.kserve import route_labels
@@ -156,7 +157,7 @@ def _has_private_placeholder(ingress: Raw, rule: Rule, reader: Reader) -> bool:
     """
     if keys.ROUTE not in labels_of(ingress) or not (rule.is_local and rule.hosts):
         return False
-    return is_placeholder_private(ingress, rule.hosts[0].partition(".")[0], reader)
+    return is_placeholder_private(ingress, service_hosts.get_name(rule.hosts[0]), reader)
 
 
 def _still_forwards_to(ingress: Raw, hosts: Sequence[str], reader: Reader) -> bool:

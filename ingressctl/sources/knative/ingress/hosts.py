@@ -2,7 +2,7 @@
 
 from collections.abc import Callable, Iterable, Iterator
 
-from ingressctl.api import limits
+from ingressctl.api import limits, service_hosts
 from ingressctl.api.knative import ingresses, names
 from ingressctl.api.knative.ingresses import CLUSTER_LOCAL, EXTERNAL, KIngress, Rule
 from ingressctl.api.kserve.config import configmaps
@@ -145,7 +145,9 @@ def drop_foreign_tls_hosts(
 def hide_local_hosts(ingress: KIngress, reader: Reader) -> tuple[KIngress, tuple[Finding, ...]]:
     """Move the cluster-local hosts of public rules to cluster-local rules."""
     domain = reader.settings.cluster_domain
-    internal = [host for host in ingress.list_hosts(EXTERNAL) if host.endswith(f".svc.{domain}")]
+    internal = [
+        host for host in ingress.list_hosts(EXTERNAL) if service_hosts.is_qualified(host, domain)
+    ]
     if not (internal and reader.is_enabled(Switch.KINGRESS_HIDE_LOCAL_HOSTS)):
         return ingress, ()
     local = frozenset(names.expand_hosts(internal, domain))

@@ -1,6 +1,6 @@
 """The hosts and visibility of each tag of a Route. The empty tag is the Route itself."""
 
-from ingressctl.api import dns
+from ingressctl.api import dns, service_hosts
 from ingressctl.api.records import Record
 from ingressctl.api.refs import Raw, labels_of, ref_of
 from ingressctl.core import naming
@@ -18,7 +18,7 @@ class Hosts(Record):
     @property
     def service(self) -> str:
         """The name of the placeholder Service."""
-        return self.local[0].partition(".")[0]
+        return service_hosts.get_name(self.local[0])
 
 
 def resolve(route: Raw, tag: str, reader: Reader) -> Hosts:
@@ -42,7 +42,7 @@ def is_private(route: Raw, tag: str, reader: Reader) -> bool:
     if knative_hosts.is_local(labels_of(route), reader=reader):
         return True
     name = knative_hosts.render_tagged_name(ref_of(route).name, tag, reader=reader)
-    return is_placeholder_private(route, name.partition(".")[0], reader)
+    return is_placeholder_private(route, service_hosts.get_name(name), reader)
 
 
 def _validate(host: str) -> None:

@@ -2,10 +2,12 @@
 
 from collections.abc import Mapping, Sequence
 
+from ingressctl.api import service_hosts
 from ingressctl.api.knative import ingresses, keys
 from ingressctl.api.kserve import route_labels
 from ingressctl.api.refs import Raw, annotations_of, labels_of, ref_of
 from ingressctl.api.switches import Switch
+from ingressctl.core import naming
 from ingressctl.core.routing.knative_hosts import CLUSTER_LOCAL
 from ingressctl.core.status import private_tags, route_status
 from ingressctl.core.status.stored_routes import OtherKinds
@@ -73,8 +75,8 @@ def carry_over_visibility(
 
 
 def _is_private_host(state: Reconciliation, host: str) -> bool:
-    name, _, domain = host.partition(".")
-    is_local = domain == f"{state.namespace}.svc.{state.reader.settings.cluster_domain}"
+    name, domain = service_hosts.get_name(host), state.reader.settings.cluster_domain
+    is_local = host == naming.internal_host(name, state.namespace, domain)
     return is_local and is_placeholder_private(state.obj, name, state.reader)
 
 

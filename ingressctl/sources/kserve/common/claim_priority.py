@@ -7,6 +7,7 @@ that serves it.
 
 from collections.abc import Iterable
 
+from ingressctl.api import service_hosts
 from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.refs import Raw, Ref, owner_of
 from ingressctl.core import naming
@@ -73,7 +74,7 @@ def _get_published_addresses(obj: Raw, cluster_domain: str) -> set[str]:
     """Return the object's and components' URLs without scheme, if the object is public."""
     status = route_status.decode(obj).get("status")
     own = _get_address(status)
-    if not own or own.partition(":")[0].endswith(f".svc.{cluster_domain}"):
+    if not own or service_hosts.is_qualified(own.partition(":")[0], cluster_domain):
         return set()
     components = get_mapping(status, "components").values()
     return {own, *filter(None, map(_get_address, components))}

@@ -4,6 +4,7 @@ The primary provider decides everything but the routes. For each one in `additio
 pipeline repeats the reconcile with `Reader.additional_provider` set, and keeps only the routes.
 """
 
+from ingressctl.api import service_hosts
 from ingressctl.api.knative import ingresses
 from ingressctl.api.kserve.config.configmaps import IngressConfig
 from ingressctl.api.refs import Ref
@@ -107,5 +108,5 @@ def select_local_gateway(
         return configured
     kingress = reader.get(Ref(*KNATIVE_INGRESS, namespace, name)) or {}
     host = next(iter(ingresses.list_local_gateway_hosts(kingress)), "").rstrip(".")
-    is_service = host.endswith(f".svc.{reader.settings.cluster_domain}")
+    is_service = service_hosts.is_qualified(host, reader.settings.cluster_domain)
     return External(host, "") if is_service and host != configured.host else configured

@@ -9,7 +9,7 @@ import hashlib
 from collections.abc import Iterator
 from typing import NamedTuple
 
-from ingressctl.api import calls
+from ingressctl.api import calls, service_hosts
 from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.formats.network import urls
 from ingressctl.api.kserve import inferenceservices
@@ -70,7 +70,7 @@ def _iter_steps(scope: GraphScope, router: Raw) -> Iterator[tuple[str, Raw]]:
 def _is_about_to_move(scope: GraphScope, called: str, obj: Raw) -> bool:
     """Return whether KServe has yet to replace a component's address with one that has no pods."""
     service = inferenceservices.parse_lenient(obj)
-    name = called.partition(".")[0].removesuffix(inferenceservices.LEGACY_SUFFIX)
+    name = service_hosts.get_name(called).removesuffix(inferenceservices.LEGACY_SUFFIX)
     if service is None or name == service.name:
         return False
     entry = service.object_name("predictor" if service.spec.transformer is None else "transformer")
@@ -83,7 +83,7 @@ def _is_own_host(host: str, service: Raw) -> bool:
     A router from before the takeover calls that host, whose route follows every change.
     """
     is_routed = host == _get_address_host(route_status.decode(service))
-    return is_routed and host.partition(".")[0] == service["metadata"]["name"]
+    return is_routed and service_hosts.get_name(host) == service["metadata"]["name"]
 
 
 def _get_address_host(service: Raw) -> str:
@@ -91,7 +91,7 @@ def _get_address_host(service: Raw) -> str:
 
 
 def _is_serving(scope: GraphScope, host: str) -> bool:
-    name = host.partition(".")[0]
+    name = service_hosts.get_name(host)
     if deployment := scope.reader.get(scope.build_ref(DEPLOYMENT, name)):
         return workload_progress.count_pods(deployment) > 0
     knative = scope.reader.get(scope.build_ref(KNATIVE_SERVICE, name))

@@ -3,6 +3,7 @@
 from collections.abc import Callable, Iterator, Sequence
 from urllib.parse import urlsplit
 
+from ingressctl.api import service_hosts
 from ingressctl.api.kserve.config.configmaps import ConfigError
 from ingressctl.api.kserve.inferenceservices import InferenceService
 from ingressctl.api.kserve.releases import Feature
@@ -110,7 +111,7 @@ def _find_upcoming_host(
     # The host of a new template counts only if the mass-change guard has been serving it.
     if keeps_domain and (upcoming == host or not _is_served(upcoming, service, reader)):
         return ""
-    return "" if upcoming.endswith(f".svc.{reader.settings.cluster_domain}") else upcoming
+    return "" if service_hosts.is_qualified(upcoming, reader.settings.cluster_domain) else upcoming
 
 
 def _is_served(host: str, service: InferenceService, reader: Reader) -> bool:
@@ -124,7 +125,7 @@ def iter_knative_hosts(component: str, context: RoutingContext) -> Iterator[tupl
     tagged = (target for target in status.get("traffic") or () if target.get("tag"))
     for holder in (status, *tagged):
         tag, host = str(holder.get("tag") or ""), _parse_host(str(holder.get("url") or ""))
-        if host and not host.endswith(f".svc.{context.reader.settings.cluster_domain}"):
+        if host and not service_hosts.is_qualified(host, context.reader.settings.cluster_domain):
             yield tag, host
 
 

@@ -11,7 +11,7 @@ namespace is guessed, because its owner would supply the counters of every tenan
 
 from collections.abc import Iterator, Sequence
 
-from ingressctl.api import dns
+from ingressctl.api import dns, service_hosts
 from ingressctl.api.formats.mappings import get_mapping, get_text, list_items
 from ingressctl.api.formats.proxy_stats import Gateway
 from ingressctl.api.formats.request_metrics import Proxy, Series
@@ -176,5 +176,5 @@ def _from_name(proxy: Proxy, service: str) -> Gateway:
 
 def _from_host(proxy: Proxy, host: str) -> Gateway:
     """Return the gateway at a Service's host. If it does not exist, no client can call it."""
-    name, namespace, *_ = f"{host}.".split(".")
-    return Gateway(proxy, namespace, name)
+    service = service_hosts.parse(host)
+    return Gateway(proxy, service.namespace, service.name)

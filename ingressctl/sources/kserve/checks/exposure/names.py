@@ -4,7 +4,7 @@ from collections.abc import Iterable, Iterator
 from itertools import combinations
 from urllib.parse import urlsplit
 
-from ingressctl.api import dns
+from ingressctl.api import dns, service_hosts
 from ingressctl.api.kserve import derived_names, inferencegraphs
 from ingressctl.api.kserve.derived_names import DerivedName
 from ingressctl.api.kserve.inferenceservices import InferenceService
@@ -74,7 +74,7 @@ def _check_scheme(service: InferenceService, context: KServeContext) -> Iterator
     components = (before.get("status") or {}).get("components") or {}
     url = str((components.get(service.entry) or {}).get("url") or "")
     scheme = urlsplit(url).scheme
-    is_local = url.endswith(f".svc.{context.reader.settings.cluster_domain}")
+    is_local = service_hosts.is_qualified(url, context.reader.settings.cluster_domain)
     is_predicted = service.ref in context.settings.fresh
     if context.get_mode(service) != "Knative" or not scheme or is_local or is_predicted:
         return

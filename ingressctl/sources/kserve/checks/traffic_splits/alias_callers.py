@@ -7,7 +7,7 @@ import re
 from collections.abc import Iterator
 from contextlib import suppress
 
-from ingressctl.api import calls
+from ingressctl.api import service_hosts
 from ingressctl.api.calls import Call
 from ingressctl.api.kserve.config import configmaps
 from ingressctl.api.kserve.derived_names import ALIAS_SUFFIX
@@ -109,7 +109,7 @@ def _index_mentions(context: KServeContext) -> dict[Ref, set[Ref]]:
 def _list_mentioned(obj: Raw) -> Iterator[Ref]:
     text = str(obj.get("spec") or obj.get("data")).replace("\\n", " ")
     hosts = _HOST.findall(text) if ALIAS_SUFFIX in text else ()
-    return filter(None, (calls.parse_host(host, ref_of(obj).namespace) for host in hosts))
+    return filter(None, (service_hosts.resolve(host, ref_of(obj).namespace) for host in hosts))
 
 
 def _describe_edit(call: Call, service: InferenceService, context: KServeContext) -> str:

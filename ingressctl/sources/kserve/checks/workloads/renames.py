@@ -4,6 +4,7 @@ from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 
+from ingressctl.api import service_hosts
 from ingressctl.api.kserve.inferenceservices import InferenceService
 from ingressctl.api.refs import Raw, Ref, labels_of
 from ingressctl.core import naming
@@ -72,7 +73,7 @@ def _report_rename(
 def _report_updated_route(
     ref: Ref, obj: Raw, before: str, after: str, kind: Kind
 ) -> Iterator[Finding]:
-    new = after if kind == VIRTUAL_SERVICE else after.partition(".")[0]
+    new = after if kind == VIRTUAL_SERVICE else service_hosts.get_name(after)
     if _has_reference(get_spec(obj), new, ""):
         yield Finding.of(codes.BACKEND_RENAMED, ref, old=before, new=after)
 

@@ -17,7 +17,7 @@ Services, the alias falls back through the Service `NAME-clusterip`.
 
 from collections.abc import Mapping
 
-from ingressctl.api import calls, containers
+from ingressctl.api import containers, service_hosts
 from ingressctl.api.annotations import keys
 from ingressctl.api.formats.mappings import get_mapping, get_text, list_items
 from ingressctl.api.formats.network import urls
@@ -175,7 +175,7 @@ def has_moved(service: InferenceService, reader: Reader) -> bool:
     """Return whether the published address or the transformer's pod template names the alias."""
     if service.spec.transformer is None:
         host = urls.get_host(get_text(service.status, "address", "url"))
-        return calls.parse_host(host, service.namespace) == stored_alias.get_ref(service)
+        return service_hosts.resolve(host, service.namespace) == stored_alias.get_ref(service)
     stored = reader.get(Ref(*DEPLOYMENT, service.namespace, service.object_name("transformer")))
     return stored is not None and stored_alias.is_in_transformer(stored, service)
 

@@ -7,11 +7,10 @@ Knative's route for that component then splits traffic between revisions (see
 
 from collections.abc import Iterator, Mapping
 
+from ingressctl.api import service_hosts
 from ingressctl.api.kserve.releases import Feature
 from ingressctl.api.records import Record, replace
-from ingressctl.api.refs import Ref
 from ingressctl.api.switches import Switch
-from ingressctl.core.kinds import SERVICE
 from ingressctl.core.model import (
     ANY,
     MESH,
@@ -279,8 +278,8 @@ def _build_grpc_rules(context: RoutingContext, component: str) -> tuple[Rule, ..
     is_moving = provider_moves.list_additional("Knative", context.ingress, context.reader)
     if context.traits.route_api != "HTTPRoute" and not is_moving:
         return ()
-    name, _, domain = _select_local_gateway(context, component).host.partition(".")
-    service = context.reader.get(Ref(*SERVICE, domain.partition(".")[0], name))
+    gateway = _select_local_gateway(context, component)
+    service = context.reader.get(service_hosts.parse(gateway.host))
     port = service_protocols.find_second_h2_port(service, GATEWAY_PORT)
     if not port:
         return ()

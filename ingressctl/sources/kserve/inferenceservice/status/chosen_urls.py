@@ -7,6 +7,7 @@ route serves the hosts that Knative would have published, and derives them from 
 from contextlib import suppress
 from urllib.parse import urlsplit
 
+from ingressctl.api import service_hosts
 from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.kserve.inferenceservices import GATEWAYS_ANNOTATION
 from ingressctl.api.refs import Raw, annotations_of, labels_of, ref_of
@@ -55,7 +56,7 @@ def _render_url(desired: Raw, tag: str, scope: ServiceScope) -> str:
 def _is_returning_to_knative(scope: ServiceScope, component: str, desired: Raw) -> bool:
     """Return whether a choice was just removed, and Knative has yet to publish the host again."""
     reported = urlsplit(str(scope.get_component_status(component)["url"])).hostname or ""
-    if not reported.endswith(f".svc.{scope.reader.settings.cluster_domain}"):
+    if not service_hosts.is_qualified(reported, scope.reader.settings.cluster_domain):
         return False
     stored = scope.reader.get(ref_of(desired)) or {}
     had_choice = GATEWAYS_ANNOTATION in annotations_of(get_mapping(stored.get("spec"), "template"))

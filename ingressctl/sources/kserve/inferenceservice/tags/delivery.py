@@ -6,7 +6,7 @@ the tags of the one version that answers at its address, if there is only one.
 
 from collections.abc import Iterator
 
-from ingressctl.api import calls
+from ingressctl.api import calls, service_hosts
 from ingressctl.api.calls import Call
 from ingressctl.api.formats.mappings import get_text, list_items
 from ingressctl.api.kserve.inferenceservices import InferenceService, is_tag_routing_requested
@@ -67,7 +67,7 @@ def list_for_address(
     if called.role == "address" or is_split(service, called, caller, reader):
         return sole_version.list_standard_tags(service, status)
     if called.role == "alias" and (target := stored_alias.read_target(service, reader)):
-        called = backends.identify_own(service.raw, target.partition(".")[0])
+        called = backends.identify_own(service.raw, service_hosts.get_name(target))
         if called is None or stored_alias.read_move_time(service, reader):
             return unknown
     is_canary = called.role == "canary" or called.variant in canaries

@@ -6,6 +6,7 @@ Each variant has a Service of its own, and a transformer that forwards the tag h
 from collections.abc import Iterator
 from contextlib import suppress
 
+from ingressctl.api import service_hosts
 from ingressctl.api.annotations.tag_header import read_tag_header
 from ingressctl.api.formats.mappings import list_items
 from ingressctl.api.kserve import inferenceservices
@@ -57,6 +58,6 @@ def _build_groups(service: InferenceService, reader: Reader) -> Iterator[HostGro
 
 
 def _build_group(service: InferenceService, host: str, tag: str, match: Match) -> HostGroup:
-    target = Service(service.namespace, host.partition(".")[0])
+    target = Service(service.namespace, service_hosts.get_name(host))
     rule = Rule("direct", (WeightedBackend(target, service_ports.COMMON_PORT),), (match,), tag=tag)
     return HostGroup((Host(host, reach="local"),), (), (rule,))

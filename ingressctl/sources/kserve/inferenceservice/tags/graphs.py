@@ -27,7 +27,7 @@ from datetime import datetime
 from functools import partial
 
 from ingressctl import __version__
-from ingressctl.api import calls
+from ingressctl.api import calls, service_hosts
 from ingressctl.api.annotations.tag_header import read_tag_header
 from ingressctl.api.formats.mappings import get_mapping, get_text, list_items
 from ingressctl.api.formats.network import urls
@@ -302,7 +302,7 @@ def _identify_callee(step: TaggedStep, reader: Reader) -> Identity:
     if step.call.host:
         return step.called
     host = urls.get_host(get_text(service.status, "address", "url"))
-    address = calls.parse_host(host, service.namespace)
+    address = service_hosts.resolve(host, service.namespace)
     found = backends.identify_own(service.raw, address.name) if address else None
     is_moved = found is not None and found.role == "alias"
     if is_moved and "workloads" not in reader.settings.write:  # KServe's routers do not follow

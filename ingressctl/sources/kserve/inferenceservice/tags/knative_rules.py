@@ -15,6 +15,7 @@ from collections.abc import Iterable, Iterator
 from contextlib import suppress
 from functools import partial
 
+from ingressctl.api import service_hosts
 from ingressctl.api.formats.mappings import get_mapping, get_text, list_items
 from ingressctl.api.kserve.inferenceservices import KNATIVE_TAGS, PREVIOUS_TAG
 from ingressctl.api.kserve.pins import rollout_pins
@@ -213,7 +214,7 @@ def _is_lasting(tag: str, host: str, component: str, context: RoutingContext) ->
 
 def _is_routed(host: str, context: RoutingContext) -> bool:
     backends = stored_routes.iter_backends(context.service.raw, context.reader)
-    return any(backend.leads_to(host.partition(".")[0]) for backend in backends)
+    return any(backend.leads_to(service_hosts.get_name(host)) for backend in backends)
 
 
 def _list_tags(parent: object) -> list[str]:

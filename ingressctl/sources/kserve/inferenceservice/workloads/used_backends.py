@@ -18,7 +18,7 @@ from datetime import datetime
 from itertools import chain
 from typing import NamedTuple
 
-from ingressctl.api import calls
+from ingressctl.api import calls, service_hosts
 from ingressctl.api.annotations.keys import GRAPH_CHECKSUM
 from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.formats.network import urls
@@ -128,10 +128,10 @@ def _select_used(
         return set()
     # Unknown clients use the published address.
     published = get_mapping(scope.service.status, "address").get("url")
-    address = calls.parse_host(urls.get_host(str(published or "")), scope.service.namespace)
+    address = service_hosts.resolve(urls.get_host(str(published or "")), scope.service.namespace)
     used = {address.name} if address else set()
     # So do those of an alias that falls back, and DNS caches outlast its move.
-    used.add(stored_alias.read_target(scope.service, scope.reader).partition(".")[0])
+    used.add(service_hosts.get_name(stored_alias.read_target(scope.service, scope.reader)))
     moved = stored_alias.read_move_time(scope.service, scope.reader)
     if waits.wait(waits.DNS_SECONDS, moved, scope.reader, now):
         used |= {name for name in stale if stale[name].component == "predictor"}

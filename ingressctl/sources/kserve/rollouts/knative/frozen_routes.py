@@ -11,6 +11,7 @@ A `route` here is a Route, or a Knative Service whose traffic ingressctl writes.
 from collections import Counter
 from collections.abc import Iterator
 
+from ingressctl.api import service_hosts
 from ingressctl.api.formats.mappings import get_mapping, get_text, list_items
 from ingressctl.api.knative import ingresses
 from ingressctl.api.kserve.pins import route_pins
@@ -119,7 +120,7 @@ def _iter_main_paths(route: Raw, ingress: Raw) -> Iterator[Raw]:
     public = get_text(route, "status", "url").partition("//")[2]
     for rule in list_items(ingress.get("spec"), "rules"):
         hosts = rule.get("hosts") or ()
-        if public in hosts or any(host.partition(".")[0] == name for host in hosts):
+        if public in hosts or any(service_hosts.get_name(host) == name for host in hosts):
             paths = list_items(rule.get("http"), "paths")
             yield from (path for path in paths if not (path.get("headers") or path.get("path")))
 

@@ -10,11 +10,11 @@ import bisect
 from collections.abc import Callable, Container, Iterable, Iterator, Mapping, Sequence
 from datetime import datetime
 from functools import lru_cache
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import TYPE_CHECKING, Any, Literal, NamedTuple
 
 from ingressctl.api.calls import DECLARING_KINDS, Call, CallIndex
 from ingressctl.api.formats.go.budget import Budget
-from ingressctl.api.kinds import INFERENCE_SERVICE
+from ingressctl.api.kinds import CONFIG_MAP, INFERENCE_SERVICE
 from ingressctl.api.kserve.derived_names import ALIAS_SUFFIX
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Kind as Kind  # noqa: PLC0414 - re-exported for users of Snapshot
@@ -258,24 +258,52 @@ def precedence(claim: Claim) -> tuple[bool, bool, bool, str, str, str]:
     )
 
 
+LookupKind = Literal[
+    "get", "manifest", "exists", "owned", "callers", "list", "holds", "config", "claims"
+]
+
+
 class Lookup(Value, frozen=True, cache_hash=True):
     """A recorded lookup, and whether it found anything.
 
-    The form of `key` depends on `what`:
+    `key` identifies it among those of the same `what`. Read its parts through the properties:
 
-    - get, manifest, exists, owned, callers: a Ref
-    - list: (group, kind, namespace or None, labels)
-    - holds: (group, kind, namespace or None)
-    - config: (namespace, name, key)
-    - claims: (host,)
+        what                                   key                                 properties
+        get, manifest, exists, owned, callers  a Ref                               ref, scope
+        list                                   (group, kind, namespace, labels)    scope, labels
+        holds, from `Reader.has_any`           (group, kind, namespace)            scope
+        config                                 (namespace, name, key)              ref, scope
+        claims                                 (host,)                             host
 
     A get or a list with a `projection` depends only on what that returns for each object.
     """
 
-    what: str
+    what: LookupKind
     key: tuple[Any, ...]
     found: bool
     projection: Projection[object] | None = None
+
+    @property
+    def ref(self) -> Ref:
+        """The object that was read, or whose children or callers were."""
+        if self.what == "config":
+            return Ref(*CONFIG_MAP, *self.key[:2])
+        return self.key if isinstance(self.key, Ref) else Ref(*self.key)
+
+    @property
+    def scope(self) -> KindScope:
+        """The group, kind and namespace that were read. The namespace None stands for all."""
+        return (self.ref if self.what == "config" else self.key)[:3]
+
+    @property
+    def labels(self) -> tuple[tuple[str, str], ...]:
+        """The sorted label selector of a list."""
+        return tuple(self.key[3])
+
+    @property
+    def host(self) -> str:
+        """The host whose claims were read."""
+        return str(self.key[0])
 
 
 Derivations = dict[Any, tuple[Any, Mapping[Lookup, None]]]

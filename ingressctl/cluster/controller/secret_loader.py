@@ -44,9 +44,9 @@ class SecretLoader(BackgroundTask):
 
     def record(self, result: ReconcileResult) -> bool:
         """Record the Secrets that a reconcile used, and return whether it lacked one's data."""
-        read = [lookup.key for lookup in result.lookups if lookup.what == "get"]
+        read = [lookup.ref for lookup in result.lookups if lookup.what == "get"]
         copies = (ref_of(shared.body) for shared in result.outcome.shared.objects)
-        self._set_used(result.ref, (Ref(*key) for key in (*read, *copies) if key[:2] == SECRET))
+        self._set_used(result.ref, (ref for ref in (*read, *copies) if ref.group_kind == SECRET))
         return bool(self._list_withheld(result.ref))
 
     def record_gateway(self, secrets: Iterable[Ref]) -> None:

@@ -21,10 +21,8 @@ def covers(gaps: Iterable[KindScope], scope: KindScope) -> bool:
 def iter_scopes(lookups: Iterable[Lookup]) -> Iterator[KindScope]:
     """Yield the kind and the namespace that each lookup has read."""
     for lookup in lookups:
-        if lookup.what in ("get", "manifest", "list", "exists", "holds"):
-            yield lookup.key[:3]
-        elif lookup.what == "config":
-            yield "", "ConfigMap", lookup.key[0]
+        if lookup.what in ("get", "manifest", "list", "exists", "holds", "config"):
+            yield lookup.scope
 
 
 def is_unreadable(kind: Kind, namespace: str, reader: Reader) -> bool:

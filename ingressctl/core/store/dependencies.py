@@ -75,8 +75,8 @@ class DependencyTracker:
             dependents = self._dependents[lookup.what].setdefault(lookup.key, {})
             dependents[_build_entry(dependent, lookup)] = None
             if lookup.what == "list":
-                selectors = self._selectors.setdefault(lookup.key[:3], {})
-                selectors.setdefault(_get_first_label(lookup), set()).add(lookup.key[3])
+                selectors = self._selectors.setdefault(lookup.scope, {})
+                selectors.setdefault(lookup.labels[:1], set()).add(lookup.labels)
 
     def forget(self, dependent: Dependent) -> None:
         """Remove the lookups recorded for `dependent`."""
@@ -127,8 +127,8 @@ class DependencyTracker:
     def _remove_lookup(self, lookup: Lookup) -> None:
         del self._dependents[lookup.what][lookup.key]
         if lookup.what == "list":
-            scope, first = lookup.key[:3], _get_first_label(lookup)
-            self._selectors[scope][first].discard(lookup.key[3])
+            scope, first = lookup.scope, lookup.labels[:1]
+            self._selectors[scope][first].discard(lookup.labels)
             if not self._selectors[scope][first]:
                 del self._selectors[scope][first]
             if not self._selectors[scope]:
@@ -171,11 +171,6 @@ class _ProjectionComparison:
             except Exception:  # the reconcile will fail in the same way, and report it
                 self._results[projection] = True
         return self._results[projection]
-
-
-def _get_first_label(lookup: Lookup) -> Labels:
-    labels: Labels = lookup.key[3]
-    return labels[:1]
 
 
 def _iter_matching_selectors(selectors: Selectors, change: ObjectChange) -> Iterator[Labels]:

@@ -111,7 +111,7 @@ def _identify(call: Target, reader: Reader) -> list[Identity]:
 
 def _find_doubt(call: Target, callees: list[Identity], reader: Reader) -> Restriction | None:
     """Return a restriction if `callees` may be incomplete. `reader` has only looked for them."""
-    refs = [Ref(*item.key) for item in reader.lookups if item.what == "manifest"]
+    refs = [item.ref for item in reader.lookups if item.what == "manifest"]
     services = [ref for ref in refs if ref.group_kind == SERVICE]
     stored = [] if callees else list(filter(None, map(reader.get_manifest, services)))
     if labeled := next(filter(cluster_local.is_marked_private, stored), None):

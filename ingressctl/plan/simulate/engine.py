@@ -123,15 +123,15 @@ class ChangeSet:
 
     def _is_own_write(self, lookup: Lookup, owner: Ref) -> bool:
         if lookup.what == "owned":
-            return lookup.key == owner
-        return lookup.what in ("get", "manifest") and self.writers.get(Ref(*lookup.key)) == owner
+            return lookup.ref == owner
+        return lookup.what in ("get", "manifest") and self.writers.get(lookup.ref) == owner
 
     def can_affect(self, lookup: Lookup) -> bool:
         """Return whether the changes may alter the result of a lookup."""
         needed = worklist.get_input(lookup)
         if needed is not worklist.HOST_CLAIMS:
             return needed in self.inputs and self._has_other_answer(lookup)
-        return self.sources if self.hosts is None else lookup.key[0] in self.hosts
+        return self.sources if self.hosts is None else lookup.host in self.hosts
 
 
 def list_moved_hosts(

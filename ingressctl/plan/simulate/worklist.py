@@ -38,32 +38,35 @@ HOST_CLAIMS = "claims"
 
 def get_input(lookup: Lookup) -> Hashable:
     """Return what a lookup depends on: an object, an owner's children, a list or host claims."""
-    what, key = lookup.what, lookup.key
-    if what in ("get", "manifest", "exists"):
-        return key
-    if what in ("owned", "callers"):
-        return what, key
-    if what == "config":
-        return Ref("", "ConfigMap", key[0], key[1])
-    return key[:3] if what in ("list", "holds") else HOST_CLAIMS
+    match lookup.what:
+        case "get" | "manifest" | "exists" | "config":
+            return lookup.ref
+        case "owned" | "callers":
+            return lookup.what, lookup.ref
+        case "list" | "holds":
+            return lookup.scope
+        case "claims":
+            return HOST_CLAIMS
 
 
 def look_up(lookup: Lookup, snapshot: Snapshot) -> object:
-    """Return all that a lookup depends on in a snapshot. It must not be one of host claims."""
-    key, project = lookup.key, lookup.projection or (lambda obj: obj)
+    """Repeat a lookup in a snapshot, and return its result. It must not be one of host claims."""
+    project = lookup.projection or (lambda obj: obj)
     match lookup.what:
         case "holds":
-            return snapshot.has_any(key[:2], key[2])
+            group, kind, namespace = lookup.scope
+            return snapshot.has_any((group, kind), namespace)
         case "list":
-            results = map(project, snapshot.list(key[:2], key[2], dict(key[3])))
+            group, kind, namespace = lookup.scope
+            results = map(project, snapshot.list((group, kind), namespace, dict(lookup.labels)))
             return [result for result in results if result is not None]
         case "owned":
-            return snapshot.owned(owner_of(snapshot.get(Ref(*key)) or {}))
+            return snapshot.owned(owner_of(snapshot.get(lookup.ref) or {}))
         case "callers":
-            return snapshot.list_calls_to(Ref(*key))
+            return snapshot.list_calls_to(lookup.ref)
         case "config":
-            return snapshot.get(Ref("", "ConfigMap", key[0], key[1]))
-    if (obj := snapshot.get(Ref(*key))) is None:
+            return snapshot.get(lookup.ref)
+    if (obj := snapshot.get(lookup.ref)) is None:
         return None
     if lookup.what == "manifest":
         return without_status(obj)
@@ -93,7 +96,7 @@ def list_called(refs: Iterable[Ref], before: Snapshot, after: Snapshot) -> set[H
 
 def _get_exact_input(lookup: Lookup) -> Hashable:
     """Return the input as `get_input` does, but tell a manifest from the object with its status."""
-    return ("manifest", lookup.key) if lookup.what == "manifest" else get_input(lookup)
+    return ("manifest", lookup.ref) if lookup.what == "manifest" else get_input(lookup)
 
 
 class Worklist:
@@ -145,8 +148,8 @@ class Worklist:
         """
         for ref, result in results.items():
             self._inputs[ref] = frozenset((ref, *map(_get_exact_input, result.lookups)))
-            claims = (lookup for lookup in result.lookups if lookup.what == HOST_CLAIMS)
-            self._hosts[ref] = frozenset(lookup.key[0] for lookup in claims)
+            claims = (lookup for lookup in result.lookups if lookup.what == "claims")
+            self._hosts[ref] = frozenset(lookup.host for lookup in claims)
         for ref, inputs in self._inputs.items() if changed else ():
             queue = (self._unconfirmed if ref in results else self._pending)[ref.group_kind]
             if ref in queue:

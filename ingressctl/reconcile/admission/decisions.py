@@ -183,7 +183,7 @@ def list_references(obj: Raw, old: Raw | None, reader: Reader) -> list[Ref]:
     if old is not None:
         find_harms(obj, old, reader)
     return [
-        Ref(*lookup.key)
+        lookup.ref
         for lookup in reader.lookups
         if lookup.what in ("get", "manifest") and not lookup.found
     ]

@@ -265,7 +265,7 @@ INFERENCE_SERVICE = Source(
         pod_mutator=_POD_MUTATOR,
         rollouts=RolloutAdmission(
             mutate=rollout_admission.mutate,
-            review=rollout_admission.review,
+            review=edit_rules.find_refusals,
         ),
         find_implementations=_find_implementations,
         rules=dict.fromkeys((inferenceservices.KIND, *admission.RUNTIMES), admission.admit),
@@ -308,7 +308,7 @@ INFERENCE_SERVICE = Source(
         ),
         build_alias=reconcile.build_alias,
         predict_rollouts=RolloutPrediction(
-            admit=prediction.admit,
+            admit=partial(prediction.admit, review=edit_rules.find_refusals),
             reconcile=prediction.reconcile,
             apply_progress=prediction.apply_progress,
         ),

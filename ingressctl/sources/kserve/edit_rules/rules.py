@@ -14,6 +14,7 @@ from ingressctl.core.source.edit_harms import Harm, Severity
 from ingressctl.finding_codes import codes
 from ingressctl.sources.kserve.edit_rules import (
     pin_edits,
+    pin_refusals,
     plan_copies,
     plan_edits,
     revision_edits,
@@ -91,6 +92,14 @@ def find_harms(obj: Raw, old: Raw, reader: Reader, old_reader: Reader) -> tuple[
         return replace(harm, consent=consent) if _is_enforced(harm, after) else Harm(harm.finding)
 
     return tuple(map(settle, harms))
+
+
+def find_refusals(obj: Raw, old: Raw | None, reader: Reader) -> Iterable[Finding]:
+    """Return the errors that deny the write of a pinned service before `RULES` can judge it."""
+    before, after = scopes.build_versions(obj, old, reader)
+    if after is None:
+        return pin_refusals.check_unreadable(obj, old)
+    return pin_refusals.check_plan(before, after)
 
 
 def is_return(obj: Raw, old: Raw, reader: Reader) -> bool:

@@ -1,5 +1,6 @@
 """Read a service as the webhook and the controller need it, without building any of its objects."""
 
+from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.kserve import rollouts
 from ingressctl.api.kserve.config.configmaps import ConfigError
 from ingressctl.api.kserve.inferenceservices import LEGACY_SUFFIX, FieldTypeError, InferenceService
@@ -25,6 +26,17 @@ def build(obj: Raw, reader: Reader) -> ServiceScope | None:
     ]:
         service = InferenceService(service.raw, legacy=legacy)
     return ServiceScope(service, config, mode, StatusDraft.of(service, reader), reader)
+
+
+def build_versions(
+    obj: Raw, old: Raw | None, reader: Reader
+) -> tuple[ServiceScope | None, ServiceScope | None]:
+    """Build the scopes of the old and the new object of a write, both with the old status.
+
+    A write cannot change the status, and a PUT may omit it.
+    """
+    updated = {**obj, "status": get_mapping(old, "status")}
+    return build(old, reader) if old else None, build(updated, reader)
 
 
 def _has_legacy_name(service: InferenceService, component: str, reader: Reader) -> bool:

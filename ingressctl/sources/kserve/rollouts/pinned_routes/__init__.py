@@ -9,9 +9,9 @@ KServe asks Knative to send all traffic to the latest revision. The controller o
    accepts the result, and reports the real split to KServe.
 3. The service's spec and KServe's status fields are written only to end a pin, or a hold.
 
-`revisions` observes, `history` and `phase` decide, and `pinning` writes. `admission` refuses the
-edits that no pin can hold back. The steps, the comparison and the record of models are those of
-every other rollout.
+`revisions` observes, `history` and `phase` decide, and `pinning` writes. `admission` keeps a hold
+in each write, and `edit_rules` refuses the edits that no pin can hold back. The steps, the
+comparison and the record of models are those of every other rollout.
 
 A plan adds no host, but a service that had the host `prev` before its Route was pinned keeps it. A
 revision that starts briefly asks for all of its `minReplicas`. Lowering a transformer's own

@@ -11,7 +11,7 @@ decision for the template that KServe would write. It ends where the plan's firs
 A simulation has no Route to pin either, so the pin's targets go into the Knative Service.
 """
 
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable
 from datetime import datetime
 
 from ingressctl.api.formats.mappings import get_mapping, omit_keys
@@ -50,7 +50,13 @@ from ingressctl.sources.kserve.rollouts.knative import revision_traffic
 from ingressctl.sources.kserve.rollouts.pinned_routes import admission, pinning
 
 
-def admit(obj: Raw, old: Raw | None, reader: Reader) -> tuple[Raw, tuple[Finding, ...]]:
+def admit(
+    obj: Raw,
+    old: Raw | None,
+    reader: Reader,
+    *,
+    review: Callable[[Raw, Raw | None, Reader], Iterable[Finding]],
+) -> tuple[Raw, tuple[Finding, ...]]:
     """Return an edit's result, and the webhooks' findings. `reader` has the state before it."""
     has_plan = any(rollouts.PLAN_ANNOTATION in annotations_of(item) for item in (obj, old or obj))
     if kind_of(obj) != inferenceservices.KIND or not has_plan:
@@ -58,7 +64,7 @@ def admit(obj: Raw, old: Raw | None, reader: Reader) -> tuple[Raw, tuple[Finding
     if old and not uid_of(old):  # a manifest, whose status is simulated
         old = assume_seen(old)
     held, warnings = admission.mutate(obj, old, reader)
-    if errors := tuple(admission.review(held, old, reader)):
+    if errors := tuple(review(held, old, reader)):
         return obj, errors
     # The checks report an ignored plan too, and they know KServe's release.
     warnings = tuple(item for item in warnings if item.code != codes.ROLLOUT_PLAN_IGNORED)

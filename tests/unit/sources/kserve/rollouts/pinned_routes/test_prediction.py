@@ -14,6 +14,7 @@ from ingressctl.api.kserve.rollouts import MODELS_ANNOTATION, PLAN_ANNOTATION, O
 from ingressctl.api.records import replace
 from ingressctl.api.refs import annotations_of
 from ingressctl.reconcile.admission import decisions
+from ingressctl.sources.kserve.edit_rules import rules
 from ingressctl.sources.kserve.inferenceservice.views import DISABLE_AUTO_UPDATE
 from ingressctl.sources.kserve.rollouts.pinned_routes import prediction
 from tests.unit.sources.kserve.inferenceservice import builders
@@ -177,7 +178,10 @@ def test_a_plan_adds_no_host(service, patch, seen, tags):
 
 def admit(service, **patch):
     obj, findings = prediction.admit(
-        apply_merge_patch(service.obj, patch), service.obj, service.build_reader()
+        apply_merge_patch(service.obj, patch),
+        service.obj,
+        service.build_reader(),
+        review=rules.find_refusals,
     )
     return obj, [finding.code for finding in findings]
 
@@ -240,7 +244,10 @@ def test_a_baseline_of_files_has_the_simulated_status(service):
 
 def test_a_new_service_is_admitted_as_it_is(service):
     obj = omit_keys(service.obj, "status")
-    assert prediction.admit(obj, None, service.build_reader()) == (obj, ())
+    assert prediction.admit(obj, None, service.build_reader(), review=rules.find_refusals) == (
+        obj,
+        (),
+    )
 
 
 def test_a_dry_run_does_not_change_the_hold_of_0_8_0(service):

@@ -71,9 +71,6 @@ class Metrics:
         self.timeouts = counter(
             "controller_runtime_reconcile_timeouts", "Reconciles that timed out.", name
         )
-        self.election_slowpath = counter(
-            "leader_election_slowpath", "Lease renewals that took the slow path.", ("name",)
-        )
         self.adds = counter("workqueue_adds", "Objects added to the work queue.", ("name",))
         self.retries = counter("workqueue_retries", "Retries after a failure.", ("name",))
         self.queue_duration = histogram(

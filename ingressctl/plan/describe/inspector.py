@@ -69,7 +69,6 @@ from ingressctl.reconcile.guard import approval
 from ingressctl.reconcile.pipeline import ReconcileResult
 from ingressctl.reconcile.resources import kind_names
 
-STATUS = "status"
 DOMAIN_NOT_CLAIMED = "DomainAlreadyClaimed"
 """Knative gives this reason, and blames another DomainMapping, even if there is no claim at all."""
 _SPEC_ERRORS = (codes.KNATIVE_REJECTS_COMPONENT, codes.NO_USABLE_RUNTIME)

@@ -56,8 +56,6 @@ MAX_HOSTS_COMPARED = 2000
 """Above this many hosts, only those with the same four-character prefix are compared."""
 
 CUTOFF = 0.6
-STANDARD_MODES = frozenset({"Standard", "RawDeployment"})
-"""Deployment modes that do not use Knative's domain."""
 
 
 class Diagnosis(NamedTuple):

@@ -1,7 +1,5 @@
 """The flags with which `probe`, `explain --send` and `canary compare` reach a gateway."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Annotated
 

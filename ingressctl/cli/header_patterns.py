@@ -1,7 +1,5 @@
 """Parse the patterns of the headers that a graph's router passes on to its steps."""
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from ingressctl.cli.exit_status import CommandError

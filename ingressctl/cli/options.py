@@ -5,8 +5,6 @@ expands it for typer. Every flag has an environment variable: ``--config-namespa
 INGRESSCTL_CONFIG_NAMESPACE. A group with a `TITLE` gets its own section in the help.
 """
 
-from __future__ import annotations
-
 import dataclasses
 import inspect
 from collections.abc import Callable, Iterator

@@ -1,7 +1,5 @@
 """The ``run`` flags for the envoy provider, and the xDS server that they configure."""
 
-from __future__ import annotations
-
 import ipaddress
 import re
 from dataclasses import dataclass, field

@@ -1,28 +1,26 @@
-"""`inspect.signature`, and so `help` and `mock.create_autospec`, evaluate annotations."""
+"""`inspect.signature` evaluates annotations, and a plugin's tests may call it on the public API."""
 
-import importlib
 import inspect
 import pkgutil
 
-import ingressctl
+from tests.docs import public_api
 
 
-def iter_definitions(module):
-    for value in list(vars(module).values()):
-        is_definition = inspect.isclass(value) or inspect.isfunction(value)
-        if is_definition and value.__module__ == module.__name__:
-            yield value
-            yield from filter(inspect.isfunction, vars(value).values())
+def iter_definitions(value):
+    if inspect.isfunction(value):
+        yield value
+    elif inspect.isclass(value):
+        for base in value.__mro__:
+            yield base
+            yield from filter(inspect.isfunction, vars(base).values())
 
 
-def test_no_annotation_needs_a_name_that_only_type_checkers_import():
+def test_no_public_annotation_needs_a_name_that_only_type_checkers_import():
     broken = set()
-    for item in pkgutil.walk_packages(ingressctl.__path__, "ingressctl."):
-        if item.name.endswith("__main__"):
-            continue
-        for definition in iter_definitions(importlib.import_module(item.name)):
+    for module, name in public_api.iter_names():
+        for definition in iter_definitions(pkgutil.resolve_name(f"{module}:{name}")):
             try:
                 inspect.get_annotations(definition)
             except NameError:
-                broken.add(item.name)
+                broken.add(definition.__module__)
     assert not broken, f"add `from __future__ import annotations` to {sorted(broken)}"

@@ -1,7 +1,5 @@
 """``ingressctl activator``: hold requests for Knative revisions that lack capacity."""
 
-from __future__ import annotations
-
 import asyncio
 import gc
 import json

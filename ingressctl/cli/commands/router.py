@@ -1,7 +1,5 @@
 """``ingressctl router``: serve one InferenceGraph."""
 
-from __future__ import annotations
-
 import functools
 import gc
 import os

@@ -1,7 +1,5 @@
 """``ingressctl run``: run the controller against a cluster."""
 
-from __future__ import annotations
-
 import asyncio
 import gc
 import os

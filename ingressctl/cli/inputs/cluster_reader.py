@@ -1,7 +1,5 @@
 """Read a one-time snapshot of a cluster through the kubeconfig."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from itertools import repeat
 from typing import TYPE_CHECKING, get_args

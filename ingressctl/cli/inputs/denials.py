@@ -1,7 +1,5 @@
 """Report what the user may not read. More than a few denials share a line, except with --debug."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from typing import TYPE_CHECKING
 

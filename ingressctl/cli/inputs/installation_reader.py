@@ -1,7 +1,5 @@
 """Read from a cluster how ingressctl is installed in it."""
 
-from __future__ import annotations
-
 from contextlib import suppress
 from typing import TYPE_CHECKING
 

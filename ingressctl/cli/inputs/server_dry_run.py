@@ -6,8 +6,6 @@ configuration. The cluster's warnings become IC1311, unless they repeat one of t
 findings.
 """
 
-from __future__ import annotations
-
 import re
 from typing import TYPE_CHECKING
 

@@ -1,7 +1,5 @@
 """Print results to stdout and diagnostics to stderr, with optional color."""
 
-from __future__ import annotations
-
 import json
 import os
 import re

@@ -1,7 +1,5 @@
 """Trace a request, print the result and the findings, and exit with their status."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import TYPE_CHECKING, Literal
 

@@ -4,8 +4,6 @@ Shutdown is ordered: reject new writes, let in-flight ones finish, release the L
 everything else, then drain the webhooks. A second signal exits immediately.
 """
 
-from __future__ import annotations
-
 import asyncio
 import gc
 import logging

@@ -4,8 +4,6 @@
 unused suppression is itself reported, so that obsolete ones get removed.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping
 from typing import TYPE_CHECKING, Literal
 

@@ -4,8 +4,6 @@ Envoy bounds the load per cluster, not per request. So each rule with affinity g
 pinned keys, which leads to clusters without the bound.
 """
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from ingressctl.api.records import replace

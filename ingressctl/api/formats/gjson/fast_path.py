@@ -4,8 +4,6 @@ pygjson is only used to look up one key or index at a time. Its multi-key paths 
 when a key is nested under the same name, and its comparisons differ from gjson's.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable
 from typing import TYPE_CHECKING, Any

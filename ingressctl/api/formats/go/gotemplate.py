@@ -6,8 +6,6 @@ value>``. Templates that only substitute fields, as nearly all do, bypass the en
 of 15 us).
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Mapping
 from functools import lru_cache

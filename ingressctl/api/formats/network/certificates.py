@@ -3,8 +3,6 @@
 Error messages describe the problem without quoting the Secret's contents.
 """
 
-from __future__ import annotations
-
 # ruff: noqa: PLC0415 - cryptography is slow to import, and most commands never read a Secret.
 import base64
 import math

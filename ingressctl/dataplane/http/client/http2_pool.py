@@ -1,7 +1,5 @@
 """A connection pool for cleartext HTTP/2 with prior knowledge (h2c)."""
 
-from __future__ import annotations
-
 import asyncio
 from typing import TYPE_CHECKING
 

@@ -4,8 +4,6 @@ This is the router's hot path. A call on an idle connection costs one write, one
 parse.
 """
 
-from __future__ import annotations
-
 import asyncio
 import ssl
 from typing import TYPE_CHECKING

@@ -3,8 +3,6 @@
 prometheus-client is imported on the first scrape, to save memory when metrics are unused.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator
 from itertools import accumulate
 from typing import TYPE_CHECKING

@@ -21,7 +21,7 @@ from ingressctl.api.formats.mappings import get_mapping, get_text
 from ingressctl.api.knative import keys
 from ingressctl.api.kserve import rollout_holds, rollouts, route_labels
 from ingressctl.api.kserve.pins import rollout_pins
-from ingressctl.sources.kserve.inferenceservice.workloads import knative_traffic
+from ingressctl.sources.kserve.inferenceservice.workloads.builders import knative_traffic
 
 PLAN = "steps: [{weight: 50, pause: 1h}, {weight: 100}]"
 SAMPLE = 40

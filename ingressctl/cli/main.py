@@ -17,8 +17,9 @@ from typer.main import get_command
 
 from ingressctl import __version__
 from ingressctl.api.formats.messages import pydantic_errors, terminal_text
-from ingressctl.cli import help_format, process_setup, suggestions, typer_completion
+from ingressctl.cli import process_setup, suggestions
 from ingressctl.cli.exit_status import CommandError
+from ingressctl.cli.parsing import help_format, typer_completion
 
 COMMANDS: Mapping[str, str] = MappingProxyType(
     {
@@ -136,7 +137,7 @@ class Command(TyperCommand):
         typer counts dashes when it suggests flags, so it would offer --color for --foo.
         """
         if self.name in _OBJECT_COMMANDS:
-            from ingressctl.cli import object_arguments
+            from ingressctl.cli.parsing import object_arguments
 
             args = object_arguments.normalize(args, self.params, self.actions)
             words = object_arguments.list_arguments(args, self.params)[:2]

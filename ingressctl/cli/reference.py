@@ -3,7 +3,8 @@
 from collections.abc import Iterator
 from typing import Any, get_args
 
-from ingressctl.cli import help_format, main, options
+from ingressctl.cli import main, options
+from ingressctl.cli.parsing import help_format
 
 _POD_PROGRAMS = ("run", "router", "activator")
 """Commands that users do not type, because the controller or the chart starts them in a pod."""

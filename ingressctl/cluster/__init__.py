@@ -13,9 +13,9 @@ For example, a user edits a Standard-mode InferenceService, and the provider is 
 3. A worker of `controller.reconcile_loop` takes it from the `workqueue`, and calls `reconcile_one`.
 4. `reconcile.stages` builds the HTTPRoutes. Its `Reader` records each lookup in the `Snapshot`.
 5. `reconcile.diff.sync_and_prune` compares desired and stored objects, and finds stale routes.
-6. `controller.mass_change_guard` keeps the old hosts if too many services would lose theirs.
+6. `controller.guard.mass_change_guard` keeps the old hosts if too many services would lose theirs.
 7. `reconcile.writes.planner` orders the writes and defers unsafe deletions, in a `WritePlan`.
-8. On the leader, `controller.writer` applies the backends, then the HTTPRoute, then the status.
+8. On the leader, `controller.writes.writer` applies backends, then the HTTPRoute, then the status.
 
 Offline commands run steps 4 and 5 from `plan.simulate.engine`, and store the result in the next
 snapshot.

@@ -7,7 +7,7 @@ import time
 from types import SimpleNamespace
 
 from ingressctl.api.refs import ref_of
-from ingressctl.cluster.controller import restore_gate
+from ingressctl.cluster.controller.delays import restore_gate
 from tests.apiserver import api_resources
 from tests.apiserver.replica import wait_until_stable
 from tests.apiserver.store import key_of

@@ -6,7 +6,7 @@ from collections.abc import AsyncIterator
 from unittest import mock
 
 from ingressctl.api.comparison.responses import Response
-from ingressctl.cluster.controller import alias_client
+from ingressctl.cluster.controller.probes import alias_client
 from tests.apiserver import builders
 from tests.apiserver.server import ApiServer
 from tests.apiserver.store import Object, key_of

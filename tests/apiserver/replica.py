@@ -12,9 +12,9 @@ from ingressctl.api.formats import selectors
 from ingressctl.cluster.cache.informers import InformerTiming
 from ingressctl.cluster.client.connection import KubeOptions
 from ingressctl.cluster.controller import manager
+from ingressctl.cluster.controller.guard.mass_change_guard import GuardOptions
 from ingressctl.cluster.controller.leader_election import LeaseTiming
 from ingressctl.cluster.controller.manager_config import ManagerConfig, RouteServer
-from ingressctl.cluster.controller.mass_change_guard import GuardOptions
 from ingressctl.cluster.controller.reconcile_loop import ControllerOptions
 from ingressctl.core.settings import Settings
 from ingressctl.reconcile import pipeline, registry

@@ -7,8 +7,9 @@ from pathlib import Path
 
 import pytest
 
-from ingressctl.cli import main, name_completion
+from ingressctl.cli import main
 from ingressctl.cli.commands import completion
+from ingressctl.cli.parsing import name_completion
 from tests.apiserver.threaded import ThreadedApiServer
 from tests.cli.cli_runner import run
 

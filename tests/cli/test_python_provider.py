@@ -5,7 +5,8 @@ from unittest import mock
 import pytest
 import yaml
 
-from ingressctl.cli import controller_selection, plugins
+from ingressctl.cli import plugins
+from ingressctl.cli.server_flags import controller_selection
 from ingressctl.core.provider_support import installed
 from ingressctl.reconcile.resources import kinds, rbac
 from tests.cli.cli_runner import run

@@ -6,7 +6,7 @@ import json
 from ingressctl.api.kserve import rollout_holds, rollouts, route_labels
 from ingressctl.api.kserve.pins import rollout_pins, route_pins
 from ingressctl.api.kserve.rollouts import Observed, Pin, Progress
-from ingressctl.sources.kserve.inferenceservice.workloads import knative_traffic
+from ingressctl.sources.kserve.inferenceservice.workloads.builders import knative_traffic
 from tests.apiserver import builders
 from tests.cli.cli_runner import run
 

@@ -14,7 +14,7 @@ from typing import Any
 
 import pytest
 
-from ingressctl.cluster.controller.mass_change_guard import GuardOptions
+from ingressctl.cluster.controller.guard.mass_change_guard import GuardOptions
 from ingressctl.core.status.route_status import SERVED_ANNOTATION
 from tests.apiserver import builders, fake_controllers
 from tests.apiserver.replica import (

@@ -4,8 +4,8 @@ import base64
 
 import pytest
 
-from ingressctl.cli import xds_options
 from ingressctl.cli.exit_status import CommandError
+from ingressctl.cli.server_flags import xds_options
 from ingressctl.cluster.controller.manager_config import list_watches
 from ingressctl.reconcile.resources import rbac
 from tests.apiserver import builders

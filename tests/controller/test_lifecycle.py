@@ -13,8 +13,8 @@ import pytest
 
 from ingressctl.api.kserve.inferenceservices import KIND
 from ingressctl.api.refs import Raw, annotations_of
-from ingressctl.cluster.controller import status_delay
-from ingressctl.cluster.controller.mass_change_guard import GuardOptions
+from ingressctl.cluster.controller.delays import status_delay
+from ingressctl.cluster.controller.guard.mass_change_guard import GuardOptions
 from ingressctl.cluster.controller.reconcile_loop import ControllerOptions
 from ingressctl.core.results.outcome import Outcome
 from ingressctl.core.snapshot import Reader

@@ -4,7 +4,7 @@ from dataclasses import replace
 
 import pytest
 
-from ingressctl.cli import controller_selection
+from ingressctl.cli.server_flags import controller_selection
 from ingressctl.cluster.controller import manager_config
 from ingressctl.core.kinds import LLM_INFERENCE_SERVICE
 from ingressctl.providers.envoy import names

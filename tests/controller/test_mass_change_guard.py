@@ -7,7 +7,7 @@ import sys
 
 import pytest
 
-from ingressctl.cluster.controller.mass_change_guard import GuardOptions
+from ingressctl.cluster.controller.guard.mass_change_guard import GuardOptions
 from ingressctl.cluster.telemetry import logs
 from ingressctl.core.control_annotations import PROVISIONAL_HOSTS
 from ingressctl.reconcile.guard import baseline

@@ -7,7 +7,7 @@ import aiohttp
 import pytest
 from aiohttp import web
 
-from ingressctl.cli import xds_options
+from ingressctl.cli.server_flags import xds_options
 from ingressctl.cluster.activator.revision_cache import RevisionCache
 from ingressctl.cluster.client.connection import KubeOptions
 from ingressctl.cluster.client.rest import RestClient

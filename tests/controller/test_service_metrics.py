@@ -7,7 +7,7 @@ import aiohttp
 from prometheus_client.parser import text_string_to_metric_families
 
 from ingressctl.api.formats.network import certificates
-from ingressctl.cli import xds_options
+from ingressctl.cli.server_flags import xds_options
 from ingressctl.core.snapshot import Snapshot
 from ingressctl.plan.describe import canary_weights
 from tests.apiserver import builders

@@ -10,7 +10,7 @@ from itertools import count
 from ingressctl.api.knative import ingresses
 from ingressctl.api.refs import ref_of
 from ingressctl.cluster.controller import last_valid_store
-from ingressctl.cluster.controller.mass_change_guard import GuardOptions
+from ingressctl.cluster.controller.guard.mass_change_guard import GuardOptions
 from ingressctl.core.settings import Settings
 from ingressctl.core.status import route_record
 from ingressctl.providers.envoy import names

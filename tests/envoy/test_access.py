@@ -17,7 +17,7 @@ from ingressctl.api.access import credentials
 from ingressctl.api.knative import ingresses
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Owner, Ref
-from ingressctl.cli import xds_options
+from ingressctl.cli.server_flags import xds_options
 from ingressctl.core.access.policy import CLIENT_HEADER
 from ingressctl.core.model import (
     ACME_PATH,

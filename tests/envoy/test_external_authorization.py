@@ -4,7 +4,7 @@ from dataclasses import replace
 
 from aiohttp import web
 
-from ingressctl.cli import xds_options
+from ingressctl.cli.server_flags import xds_options
 from ingressctl.core.access.policy import CLIENT_HEADER
 from ingressctl.core.snapshot import Snapshot
 from tests.envoy import backends

@@ -6,7 +6,7 @@ import json
 
 import pytest
 
-from ingressctl.cli import xds_options
+from ingressctl.cli.server_flags import xds_options
 from tests.envoy import route_builders
 from tests.envoy.rig import Rig
 from tests.envoy.spoofed_headers import SPOOFED

@@ -7,7 +7,7 @@ from dataclasses import dataclass
 import pytest_asyncio
 
 from ingressctl.api.knative import ingresses
-from ingressctl.cluster.controller import pod_prober
+from ingressctl.cluster.controller.probes import pod_prober
 from ingressctl.core.settings import Settings
 from ingressctl.reconcile import pipeline
 from tests.apiserver.replica import build_config, eventually, running_replica

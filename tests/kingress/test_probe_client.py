@@ -8,7 +8,7 @@ import ssl
 
 import pytest
 
-from ingressctl.cluster.controller import probe_client
+from ingressctl.cluster.controller.probes import probe_client
 from ingressctl.core.results.probes import ProbeRequest, ProbeResult
 from tests.kingress.gateway_pod import GatewayPod, build_response
 from tests.tls import Authority

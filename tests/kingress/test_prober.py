@@ -4,7 +4,7 @@ import asyncio
 
 import pytest
 
-from ingressctl.cluster.controller import pod_prober, probe_client
+from ingressctl.cluster.controller.probes import pod_prober, probe_client
 from ingressctl.core.results.probes import ProbeRequest, ProbeResult
 
 pytestmark = pytest.mark.virtual_clock

@@ -7,7 +7,7 @@ import pytest
 
 from ingressctl.api.knative import ingresses, names
 from ingressctl.api.refs import ref_of
-from ingressctl.cluster.controller.pod_prober import PodProber
+from ingressctl.cluster.controller.probes.pod_prober import PodProber
 from ingressctl.core.compat.differences import Compat
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Snapshot

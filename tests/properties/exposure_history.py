@@ -1,6 +1,6 @@
 """The walk of `exposure_cluster`, through a simulated cluster with the real controller."""
 
-from ingressctl.cluster.controller.mass_change_guard import GuardOptions
+from ingressctl.cluster.controller.guard.mass_change_guard import GuardOptions
 from ingressctl.cluster.controller.reconcile_loop import ControllerOptions
 from tests.properties import exposure_cluster
 from tests.properties.exposure_cluster import PROVIDERS, build_installed, build_settings, configure

@@ -7,7 +7,7 @@ from datetime import UTC, datetime, timedelta
 from pathlib import Path
 
 from ingressctl.api.knative import ingresses, keys
-from ingressctl.cli import controller_selection
+from ingressctl.cli.server_flags import controller_selection
 from ingressctl.core.settings import Settings
 from tests.apiserver.builders import get_condition_status
 from tests.apiserver.replica import build_config, eventually, running_replica, wait_until_stable

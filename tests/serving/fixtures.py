@@ -5,7 +5,8 @@ from unittest.mock import AsyncMock
 import pytest_asyncio
 
 from ingressctl.cluster.autoscaler import scraper
-from ingressctl.cluster.controller import probe_client, serving_gate
+from ingressctl.cluster.controller import serving_gate
+from ingressctl.cluster.controller.probes import probe_client
 from ingressctl.core.results.probes import ProbeResult
 from tests.apiserver.server import ApiServer
 from tests.serving.cluster import (

@@ -5,7 +5,7 @@ from datetime import UTC, datetime
 
 import pytest
 
-from ingressctl.cli import controller_selection
+from ingressctl.cli.server_flags import controller_selection
 from ingressctl.core import findings
 from ingressctl.core.kinds import KNATIVE_SERVICE
 from ingressctl.core.settings import Settings

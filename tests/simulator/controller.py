@@ -12,13 +12,9 @@ import orjson
 
 from ingressctl.api.refs import Ref, ref_of, version_of
 from ingressctl.cluster.client import codec, rest
-from ingressctl.cluster.controller import (
-    alias_client,
-    mass_change_guard,
-    probe_client,
-    serving_gate,
-    serving_runtime,
-)
+from ingressctl.cluster.controller import serving_gate, serving_runtime
+from ingressctl.cluster.controller.guard import mass_change_guard
+from ingressctl.cluster.controller.probes import alias_client, probe_client
 from ingressctl.cluster.controller.reconcile_loop import Controller
 from ingressctl.cluster.telemetry.metrics import Metrics
 from ingressctl.core.kinds import Resource

@@ -6,7 +6,7 @@ from dataclasses import replace
 
 from ingressctl.api.annotations.keys import APPROVE_CHANGE
 from ingressctl.api.refs import Ref, ref_of
-from ingressctl.cluster.controller.mass_change_guard import GuardOptions
+from ingressctl.cluster.controller.guard.mass_change_guard import GuardOptions
 from ingressctl.cluster.controller.reconcile_loop import ControllerOptions
 from ingressctl.core.kinds import REFERENCE_GRANT
 from ingressctl.core.status import conditions

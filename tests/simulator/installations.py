@@ -7,7 +7,7 @@ from functools import cached_property
 from ingressctl import __version__
 from ingressctl.api.knative import ingresses
 from ingressctl.api.refs import Ref
-from ingressctl.cluster.controller.mass_change_guard import GuardOptions
+from ingressctl.cluster.controller.guard.mass_change_guard import GuardOptions
 from ingressctl.cluster.controller.reconcile_loop import ControllerOptions
 from ingressctl.core.kinds import COLLECTOR, POD, SERVICE
 from ingressctl.core.settings import Settings

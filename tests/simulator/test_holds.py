@@ -13,7 +13,7 @@ from ingressctl.api.formats.merge_patch import apply_merge_patch
 from ingressctl.api.model_host import MODELS
 from ingressctl.api.records import replace as replace_record
 from ingressctl.api.refs import Ref
-from ingressctl.cluster.controller.mass_change_guard import GuardOptions
+from ingressctl.cluster.controller.guard.mass_change_guard import GuardOptions
 from ingressctl.reconcile.guard.approval import APPROVAL
 from ingressctl.reconcile.resources import rbac
 from tests import tiers

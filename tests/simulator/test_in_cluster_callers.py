@@ -13,7 +13,7 @@ from ingressctl.core.kinds import HPA, VIRTUAL_SERVICE
 from ingressctl.core.snapshot import Reader
 from ingressctl.reconcile.admission import decisions
 from ingressctl.sources.kserve.inferenceservice import views
-from ingressctl.sources.kserve.inferenceservice.workloads import split_bypass
+from ingressctl.sources.kserve.inferenceservice.workloads.callers import split_bypass
 from tests import tiers
 from tests.access import builders
 from tests.cli import cli_runner

@@ -21,7 +21,7 @@ from ingressctl.core.kinds import (
 )
 from ingressctl.core.status import conditions
 from ingressctl.sources.kserve.inferenceservice.status import saved_revisions
-from ingressctl.sources.kserve.inferenceservice.workloads.grace_periods import FIELD
+from ingressctl.sources.kserve.inferenceservice.workloads.timeouts.grace_periods import FIELD
 from tests.cli.cli_runner import run
 from tests.cli.traffic_reports import PRIVATE
 from tests.simulator import installations

@@ -6,7 +6,7 @@ from dataclasses import replace
 import pytest
 
 from ingressctl.api.refs import annotations_of, ref_of
-from ingressctl.cluster.controller.gateway_probe import GatewayProber
+from ingressctl.cluster.controller.probes.gateway_probe import GatewayProber
 from ingressctl.core import waits
 from ingressctl.core.routing.alias_service import MOVED_AT
 from tests import tiers

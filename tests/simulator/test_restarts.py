@@ -10,8 +10,8 @@ from ingressctl.api.refs import Ref, ref_of
 from ingressctl.core.kinds import DEPLOYMENT
 from ingressctl.sources.kserve.common import template_metadata
 from ingressctl.sources.kserve.inferencegraph import standard_workload
-from ingressctl.sources.kserve.inferenceservice.workloads import grace_periods
-from ingressctl.sources.kserve.inferenceservice.workloads.grace_periods import FIELD
+from ingressctl.sources.kserve.inferenceservice.workloads.timeouts import grace_periods
+from ingressctl.sources.kserve.inferenceservice.workloads.timeouts.grace_periods import FIELD
 from tests.simulator import installations
 from tests.simulator.cluster import Cluster
 from tests.simulator.manifests import GRAPH, PREREQUISITES, SERVICE, Desired, Model

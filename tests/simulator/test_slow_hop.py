@@ -4,7 +4,7 @@ from dataclasses import replace
 
 import pytest
 
-from ingressctl.cluster.controller import hop_gate
+from ingressctl.cluster.controller.delays import hop_gate
 from ingressctl.core.status import conditions
 from tests import tiers
 from tests.simulator.cluster import Timing

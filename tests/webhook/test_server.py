@@ -8,7 +8,7 @@ from dataclasses import replace
 import pytest
 
 from ingressctl.cli.exit_status import CommandError
-from ingressctl.cli.webhook_options import WebhookFlags, build_options
+from ingressctl.cli.server_flags.webhook_options import WebhookFlags, build_options
 from ingressctl.cluster.telemetry.health import ListenError
 from ingressctl.cluster.webhook import json_patch
 from ingressctl.cluster.webhook.options import WebhookOptions

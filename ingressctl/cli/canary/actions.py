@@ -1,6 +1,6 @@
 """The help of each action of `canary`."""
 
-from ingressctl.cli.help_format import Action
+from ingressctl.cli.parsing.help_format import Action
 
 _EDIT_FLAGS = ("--component", "--dry-run", "--output")
 _EDITS = (

@@ -11,7 +11,7 @@ import typer
 
 from ingressctl.api.kserve import rollouts
 from ingressctl.api.records import Record, replace
-from ingressctl.cli import diagnostics, name_completion, options
+from ingressctl.cli import diagnostics, options
 from ingressctl.cli.canary import actions, changes, promotion, rollback, status, tags, target
 from ingressctl.cli.canary.compare.flags import CompareFlags
 from ingressctl.cli.canary.metrics import MetricsFlags
@@ -20,6 +20,7 @@ from ingressctl.cli.exit_status import CommandError
 from ingressctl.cli.gateway_flags import GatewayFlags
 from ingressctl.cli.inputs import cluster_reader, command_context, project_lookup
 from ingressctl.cli.output.console import Printer
+from ingressctl.cli.parsing import name_completion
 from ingressctl.core.source.canary_edits import Request
 
 ACTIONS = actions.ACTIONS

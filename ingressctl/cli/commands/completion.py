@@ -7,8 +7,9 @@ from typing import Annotated, Any, Literal
 import typer
 
 from ingressctl.api.formats.messages import terminal_text
-from ingressctl.cli import diagnostics, options, typer_completion
+from ingressctl.cli import diagnostics, options
 from ingressctl.cli.exit_status import CommandError
+from ingressctl.cli.parsing import typer_completion
 
 PROGRAM = "ingressctl"
 VARIABLE = "_INGRESSCTL_COMPLETE"

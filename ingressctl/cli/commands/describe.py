@@ -3,11 +3,12 @@
 from typing import Annotated, Any, Literal
 
 from ingressctl.api.records import replace
-from ingressctl.cli import command_state, diagnostics, name_completion, options, targets
+from ingressctl.cli import command_state, diagnostics, options, targets
 from ingressctl.cli.inputs import cluster_reader, command_context
 from ingressctl.cli.inputs.command_context import CommandContext
 from ingressctl.cli.output import console, describe_format, entry_point_format
 from ingressctl.cli.output.console import Printer
+from ingressctl.cli.parsing import name_completion
 from ingressctl.core.kinds import POD
 from ingressctl.core.results.outcome import Finding
 from ingressctl.plan.coverage import unread_routes

@@ -12,14 +12,7 @@ from ingressctl.api.formats.selectors import Selector
 from ingressctl.api.kserve import inferenceservices
 from ingressctl.api.kserve.config import configmaps
 from ingressctl.api.refs import Raw, Ref, kind_of, labels_of, owner_of, ref_of
-from ingressctl.cli import (
-    command_state,
-    diagnostics,
-    label_selector,
-    name_completion,
-    options,
-    targets,
-)
+from ingressctl.cli import command_state, diagnostics, label_selector, options, targets
 from ingressctl.cli.exit_status import CommandError
 from ingressctl.cli.inputs import command_context
 from ingressctl.cli.inputs.command_context import CommandContext
@@ -27,6 +20,7 @@ from ingressctl.cli.output import printer_columns, table_format
 from ingressctl.cli.output.console import Printer, wrap_in_list
 from ingressctl.cli.output.printer_columns import TextTable
 from ingressctl.cli.output.progress import Progress
+from ingressctl.cli.parsing import name_completion
 from ingressctl.core.kinds import KNATIVE_SERVICE, SERVICE, Resource
 from ingressctl.core.snapshot import Kind
 from ingressctl.plan.describe import route_rows, tag_routes

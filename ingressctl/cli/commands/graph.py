@@ -9,11 +9,12 @@ import typer
 
 from ingressctl.api.kserve import inferencegraphs
 from ingressctl.api.refs import Raw, kind_of, ref_of
-from ingressctl.cli import diagnostics, name_completion, options, targets
+from ingressctl.cli import diagnostics, options, targets
 from ingressctl.cli.exit_status import CommandError
 from ingressctl.cli.inputs import command_context
 from ingressctl.cli.output.diagrams import dot, graphs, mermaid, objects, svg, tree
 from ingressctl.cli.output.diagrams.model import Diagram
+from ingressctl.cli.parsing import name_completion
 from ingressctl.core.snapshot import Snapshot
 from ingressctl.plan.describe import owner_chain
 

@@ -5,7 +5,8 @@ import sys
 import typer
 from typer.main import get_command
 
-from ingressctl.cli import help_format, options
+from ingressctl.cli import options
+from ingressctl.cli.parsing import help_format
 
 
 @options.command

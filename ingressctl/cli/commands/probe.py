@@ -12,19 +12,13 @@ import typer
 from ingressctl.api.formats.mappings import list_items
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Ref, ref_of
-from ingressctl.cli import (
-    command_state,
-    diagnostics,
-    gateway_flags,
-    name_completion,
-    options,
-    targets,
-)
+from ingressctl.cli import command_state, diagnostics, gateway_flags, options, targets
 from ingressctl.cli.commands import check
 from ingressctl.cli.exit_status import CommandError
 from ingressctl.cli.inputs import command_context
 from ingressctl.cli.inputs.command_context import CommandContext
 from ingressctl.cli.output import progress
+from ingressctl.cli.parsing import name_completion
 from ingressctl.cli.probing import gateway_state, report, split_samples
 from ingressctl.cluster import probing
 from ingressctl.core.results.outcome import Finding

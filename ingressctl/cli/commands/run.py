@@ -9,21 +9,19 @@ from typing import TYPE_CHECKING, Any
 
 from ingressctl.api import dns
 from ingressctl.api.records import replace
-from ingressctl.cli import (
+from ingressctl.cli import diagnostics, label_selector, options
+from ingressctl.cli.exit_status import CommandError
+from ingressctl.cli.inputs import cluster_domain, cluster_reader, flag_settings
+from ingressctl.cli.server_flags import (
     controller_selection,
-    diagnostics,
     ingress_classes,
-    label_selector,
-    options,
     serving_options,
     webhook_options,
     xds_options,
 )
-from ingressctl.cli.controller_selection import DEFAULT_PROVIDERS as DEFAULT_PROVIDERS  # noqa: PLC0414 - re-export
-from ingressctl.cli.exit_status import CommandError
-from ingressctl.cli.inputs import cluster_domain, cluster_reader, flag_settings
-from ingressctl.cli.run_options import ProcessFlags as ProcessFlags  # noqa: PLC0414 - re-export
-from ingressctl.cli.run_options import ScopeFlags as ScopeFlags  # noqa: PLC0414 - re-export
+from ingressctl.cli.server_flags.controller_selection import DEFAULT_PROVIDERS as DEFAULT_PROVIDERS  # noqa: PLC0414 - re-export
+from ingressctl.cli.server_flags.run_options import ProcessFlags as ProcessFlags  # noqa: PLC0414 - re-export
+from ingressctl.cli.server_flags.run_options import ScopeFlags as ScopeFlags  # noqa: PLC0414 - re-export
 from ingressctl.core import deferred
 
 if TYPE_CHECKING:
@@ -76,8 +74,8 @@ def _build_config(
 ) -> ManagerConfig:
     """Build the controller's configuration from the flags."""
     from ingressctl.cluster.cache.informers import InformerTiming
+    from ingressctl.cluster.controller.guard.mass_change_guard import GuardOptions
     from ingressctl.cluster.controller.manager_config import ManagerConfig
-    from ingressctl.cluster.controller.mass_change_guard import GuardOptions
     from ingressctl.cluster.controller.reconcile_loop import ControllerOptions
 
     settings, installed = flag_settings.resolve_settings(reconcile_flags, provider_flags)

@@ -12,11 +12,12 @@ import typer
 from ingressctl.api import dns
 from ingressctl.api.kserve.config import configmaps
 from ingressctl.api.records import replace
-from ingressctl.cli import diagnostics, options, up_options
+from ingressctl.cli import diagnostics, options
 from ingressctl.cli.exit_status import CommandError, Problem
 from ingressctl.cli.inputs import assumptions, command_context, manifest_files, project_lookup
 from ingressctl.cli.output import console, hints
 from ingressctl.cli.output.console import Printer
+from ingressctl.cli.server_flags import up_options
 from ingressctl.core import deferred
 from ingressctl.plan.routing import served_revisions
 from ingressctl.providers.envoy import config_dump

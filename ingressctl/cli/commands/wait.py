@@ -10,18 +10,12 @@ import typer
 from ingressctl.api.kserve.rollouts import Progress
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, ref_of
-from ingressctl.cli import (
-    command_state,
-    diagnostics,
-    exit_status,
-    name_completion,
-    options,
-    targets,
-)
+from ingressctl.cli import command_state, diagnostics, exit_status, options, targets
 from ingressctl.cli.exit_status import CommandError, Problem
 from ingressctl.cli.inputs import cluster_reader, cluster_watch, command_context
 from ingressctl.cli.inputs.command_context import CommandContext
 from ingressctl.cli.output.console import Printer
+from ingressctl.cli.parsing import name_completion
 from ingressctl.core.snapshot import Kind, Snapshot
 from ingressctl.plan.describe import inspector, wait_conditions
 from ingressctl.plan.describe.wait_conditions import WaitCondition, WaitStatus

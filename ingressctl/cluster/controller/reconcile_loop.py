@@ -19,19 +19,19 @@ from ingressctl.cluster.cache.cluster_cache import CacheObserver, ClusterCache
 from ingressctl.cluster.client.api_errors import ApiStatusError
 from ingressctl.cluster.client.rest import RestClient, TransportError
 from ingressctl.cluster.controller import source_tasks
-from ingressctl.cluster.controller.baseline_store import BaselineStore
-from ingressctl.cluster.controller.gateway_probe import GatewayProber
-from ingressctl.cluster.controller.guard_reporter import GuardReporter
-from ingressctl.cluster.controller.hop_gate import HopGate
-from ingressctl.cluster.controller.mass_change_guard import GuardOptions, MassChangeGuard
-from ingressctl.cluster.controller.owner_delay import OwnerDelay
+from ingressctl.cluster.controller.delays.hop_gate import HopGate
+from ingressctl.cluster.controller.delays.owner_delay import OwnerDelay
+from ingressctl.cluster.controller.delays.restore_gate import RestoreGate
+from ingressctl.cluster.controller.delays.status_delay import StatusDelay
+from ingressctl.cluster.controller.guard.baseline_store import BaselineStore
+from ingressctl.cluster.controller.guard.guard_reporter import GuardReporter
+from ingressctl.cluster.controller.guard.mass_change_guard import GuardOptions, MassChangeGuard
+from ingressctl.cluster.controller.probes.gateway_probe import GatewayProber
 from ingressctl.cluster.controller.reconcile_reporter import ReconcileReporter
-from ingressctl.cluster.controller.restore_gate import RestoreGate
 from ingressctl.cluster.controller.route_publisher import BACKEND_KINDS, RoutePublisher, RouteSink
 from ingressctl.cluster.controller.secret_loader import SecretLoader, SecretUser
 from ingressctl.cluster.controller.service_reporter import ServiceReporter
-from ingressctl.cluster.controller.status_delay import StatusDelay
-from ingressctl.cluster.controller.writer import (
+from ingressctl.cluster.controller.writes.writer import (
     NotLeaderError,
     PlanWriter,
     StaleWriteError,

@@ -14,7 +14,11 @@ from typing import Any, NamedTuple
 from prometheus_client import Counter, Histogram
 
 from ingressctl.api.refs import Raw, Ref
-from ingressctl.cluster.controller.writer import REJECTION_REASONS, StaleWriteError, WriteResult
+from ingressctl.cluster.controller.writes.writer import (
+    REJECTION_REASONS,
+    StaleWriteError,
+    WriteResult,
+)
 from ingressctl.cluster.telemetry.events import EventRecorder
 from ingressctl.cluster.telemetry.metrics import Metrics
 from ingressctl.core import findings

@@ -6,8 +6,8 @@ from ingressctl.api.refs import Kind
 from ingressctl.cluster.background_task import BackgroundTask
 from ingressctl.cluster.cache.cluster_cache import ClusterCache
 from ingressctl.cluster.client.rest import RestClient
-from ingressctl.cluster.controller.alias_prober import AliasProber
-from ingressctl.cluster.controller.pod_prober import PodProber
+from ingressctl.cluster.controller.probes.alias_prober import AliasProber
+from ingressctl.cluster.controller.probes.pod_prober import PodProber
 from ingressctl.cluster.controller.serving_runtime import ServingTasks
 from ingressctl.cluster.telemetry.events import EventRecorder
 from ingressctl.cluster.telemetry.metrics import Metrics

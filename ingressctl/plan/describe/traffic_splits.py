@@ -40,11 +40,11 @@ from ingressctl.reconcile.resources.kind_names import KNATIVE
 from ingressctl.sources.kserve.inferenceservice import views
 from ingressctl.sources.kserve.inferenceservice.alias import stored_alias
 from ingressctl.sources.kserve.inferenceservice.status import saved_revisions
-from ingressctl.sources.kserve.inferenceservice.workloads import (
+from ingressctl.sources.kserve.inferenceservice.workloads.callers import (
     bypassed_canaries,
-    handover,
     split_bypass,
 )
+from ingressctl.sources.kserve.inferenceservice.workloads.canary_changes import handover
 
 REVISION = (KNATIVE, "Revision")
 ROUTE = (KNATIVE, "Route")

@@ -30,7 +30,7 @@ from ingressctl.plan.routing.component_calls import Call
 from ingressctl.sources.kserve.common import configuration
 from ingressctl.sources.kserve.inferencegraph import router_pod, view
 from ingressctl.sources.kserve.inferenceservice.tags import graphs
-from ingressctl.sources.kserve.inferenceservice.workloads import split_bypass
+from ingressctl.sources.kserve.inferenceservice.workloads.callers import split_bypass
 
 if TYPE_CHECKING:
     from ingressctl.sources.kserve.inferencegraph import targets

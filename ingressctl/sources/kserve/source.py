@@ -57,7 +57,7 @@ from ingressctl.sources.kserve.inferenceservice import (
     views,
 )
 from ingressctl.sources.kserve.inferenceservice.tags import direct_routes, graphs
-from ingressctl.sources.kserve.inferenceservice.workloads import knative_traffic
+from ingressctl.sources.kserve.inferenceservice.workloads.builders import knative_traffic
 from ingressctl.sources.kserve.pods import ca_bundle, names
 
 if TYPE_CHECKING:

@@ -5,7 +5,7 @@ import asyncio
 from ingressctl.api.knative.autoscaler_config import AutoscalerConfig
 from ingressctl.api.records import replace
 from ingressctl.cluster.autoscaler import scraper
-from ingressctl.cluster.controller import probe_client
+from ingressctl.cluster.controller.probes import probe_client
 from ingressctl.core.compat.differences import Compat
 from ingressctl.core.results.probes import ProbeResult
 from ingressctl.core.results.scaling import Decision, ScalingState

@@ -19,8 +19,8 @@ from ingressctl.core.status import route_status
 from ingressctl.plan.simulate import engine, kserve_behavior, kserve_controller
 from ingressctl.reconcile import registry
 from ingressctl.reconcile.admission import decisions
-from ingressctl.sources.kserve.inferenceservice.workloads import knative_traffic
-from ingressctl.sources.kserve.inferenceservice.workloads.knative_services import (
+from ingressctl.sources.kserve.inferenceservice.workloads.builders import knative_traffic
+from ingressctl.sources.kserve.inferenceservice.workloads.builders.knative_services import (
     SERVICE_ANNOTATIONS,
 )
 

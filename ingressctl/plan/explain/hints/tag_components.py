@@ -13,7 +13,7 @@ from ingressctl.plan.explain.hints.hint import Hint
 from ingressctl.plan.explain.hints.tag_selectors import TagSelector
 from ingressctl.plan.explain.model import Leaf
 from ingressctl.sources.kserve.inferenceservice.tags import transformers
-from ingressctl.sources.kserve.inferenceservice.workloads import split_bypass
+from ingressctl.sources.kserve.inferenceservice.workloads.callers import split_bypass
 
 
 def list_tagged(service: InferenceService, tag: str, routes: Sequence[TagRoute]) -> list[str]:

@@ -20,7 +20,7 @@ from ingressctl.sources.kserve.canary_edits import (
 )
 from ingressctl.sources.kserve.common import released_plans
 from ingressctl.sources.kserve.inferenceservice.status.revisions import get_percent, holds_traffic
-from ingressctl.sources.kserve.inferenceservice.workloads.knative_traffic import LATEST
+from ingressctl.sources.kserve.inferenceservice.workloads.builders.knative_traffic import LATEST
 
 _FIELD = "canaryTrafficPercent"
 _NO_REVISION = "the {} has no earlier revision, so the latest one gets all traffic even at 0%"

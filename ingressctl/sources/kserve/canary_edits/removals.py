@@ -1,6 +1,6 @@
 """Keep a removed canary in the stored spec, as the webhook does beside KServe.
 
-`api.kserve.held_canaries` explains why, and `workloads.held_handover` ends the hold.
+`api.kserve.held_canaries` explains why, and `workloads.canary_changes.held_handover` ends the hold.
 """
 
 from datetime import datetime
@@ -14,10 +14,8 @@ from ingressctl.api.traffic import FULL_PERCENT
 from ingressctl.core.snapshot import Reader
 from ingressctl.sources.kserve import admission
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
-from ingressctl.sources.kserve.inferenceservice.workloads import (
-    canaries,
-    held_handover,
-)
+from ingressctl.sources.kserve.inferenceservice.workloads import canaries
+from ingressctl.sources.kserve.inferenceservice.workloads.canary_changes import held_handover
 from ingressctl.sources.kserve.rollouts import scopes
 
 _OWNS_CANARIES: Raw = {"f:spec": {"f:canary": {}}}

@@ -23,7 +23,8 @@ from ingressctl.finding_codes import codes
 from ingressctl.sources.kserve.canary_edits import overrides
 from ingressctl.sources.kserve.common import release_gaps
 from ingressctl.sources.kserve.inferenceservice.podspec import predictor_pod
-from ingressctl.sources.kserve.inferenceservice.workloads import held_handover, split_bypass
+from ingressctl.sources.kserve.inferenceservice.workloads.callers import split_bypass
+from ingressctl.sources.kserve.inferenceservice.workloads.canary_changes import held_handover
 from ingressctl.sources.kserve.pods import strategic_merge
 
 

@@ -16,7 +16,8 @@ from ingressctl.finding_codes import codes
 from ingressctl.sources.kserve.edit_rules import versions
 from ingressctl.sources.kserve.edit_rules.versions import Shares
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
-from ingressctl.sources.kserve.inferenceservice.workloads import held_handover, split_bypass
+from ingressctl.sources.kserve.inferenceservice.workloads.callers import split_bypass
+from ingressctl.sources.kserve.inferenceservice.workloads.canary_changes import held_handover
 from ingressctl.sources.kserve.rollouts import target
 
 

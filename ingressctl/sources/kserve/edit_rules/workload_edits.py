@@ -25,8 +25,9 @@ from ingressctl.finding_codes import codes
 from ingressctl.sources.kserve.edit_rules import versions
 from ingressctl.sources.kserve.inferenceservice.edit_identity import describe_service
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
-from ingressctl.sources.kserve.inferenceservice.workloads import grace_periods, port_changes
+from ingressctl.sources.kserve.inferenceservice.workloads import port_changes
 from ingressctl.sources.kserve.inferenceservice.workloads.port_changes import Pair
+from ingressctl.sources.kserve.inferenceservice.workloads.timeouts import grace_periods
 from ingressctl.sources.kserve.rollouts import target
 
 

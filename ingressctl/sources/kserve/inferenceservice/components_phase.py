@@ -29,14 +29,16 @@ from ingressctl.sources.kserve.inferenceservice.status import (
 )
 from ingressctl.sources.kserve.inferenceservice.tags import delivery, sole_version
 from ingressctl.sources.kserve.inferenceservice.workloads import (
-    bypassed_canaries,
     component_objects,
-    handover,
     kept_templates,
     predictors,
-    split_bypass,
     stale_workloads,
 )
+from ingressctl.sources.kserve.inferenceservice.workloads.callers import (
+    bypassed_canaries,
+    split_bypass,
+)
+from ingressctl.sources.kserve.inferenceservice.workloads.canary_changes import handover
 
 MODELMESH_REQUEUE_SECONDS = 3.0
 """Requeue delay while waiting for ModelMesh to publish the predictor's URL."""

@@ -21,7 +21,7 @@ from ingressctl.sources.kserve.common import claim_priority, configuration, depl
 from ingressctl.sources.kserve.inferenceservice import readiness, routing_phase, views
 from ingressctl.sources.kserve.inferenceservice.reconcile_state import StatusDraft
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
-from ingressctl.sources.kserve.inferenceservice.workloads import handover
+from ingressctl.sources.kserve.inferenceservice.workloads.canary_changes import handover
 from ingressctl.sources.kserve.rollouts import target as rollout_target
 
 

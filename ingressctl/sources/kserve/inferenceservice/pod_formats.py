@@ -15,7 +15,7 @@ from ingressctl.api.switches import Switch
 from ingressctl.core.snapshot import Reader
 
 ProbeRule = Literal["declared", "first-argument", "last-argument", "served"]
-"""The rule for the port of the default readiness probe; see `workloads.readiness_probes`."""
+"""The rule for the default readiness probe's port; see `workloads.builders.readiness_probes`."""
 
 
 class PodFormat(Record, kw_only=True):

@@ -58,7 +58,8 @@ from ingressctl.sources.kserve.inferenceservice.routing_phase import run_routing
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
 from ingressctl.sources.kserve.inferenceservice.status import restored_revisions
 from ingressctl.sources.kserve.inferenceservice.views import DISABLE_AUTO_UPDATE
-from ingressctl.sources.kserve.inferenceservice.workloads import bypassed_canaries, held_handover
+from ingressctl.sources.kserve.inferenceservice.workloads.callers import bypassed_canaries
+from ingressctl.sources.kserve.inferenceservice.workloads.canary_changes import held_handover
 
 if TYPE_CHECKING:
     from ingressctl.sources.kserve.rollouts import phase as rollout_phase

@@ -36,7 +36,7 @@ class StatusDraft:
     """The mutable status that a reconcile builds up.
 
     It also tracks backends that left the spec but still serve: `leaving` canaries and the Service
-    of a `former` predictor (see `workloads.handover`).
+    of a `former` predictor (see `workloads.canary_changes.handover`).
     """
 
     conditions: Conditions

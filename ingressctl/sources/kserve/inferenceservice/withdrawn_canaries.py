@@ -23,7 +23,7 @@ from ingressctl.sources.kserve.common import configuration
 from ingressctl.sources.kserve.inferenceservice import last_applied
 from ingressctl.sources.kserve.inferenceservice.reconcile_state import StatusDraft
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
-from ingressctl.sources.kserve.inferenceservice.workloads import (
+from ingressctl.sources.kserve.inferenceservice.workloads.canary_changes import (
     canary_updates,
     kserve_backends,
     promotions,

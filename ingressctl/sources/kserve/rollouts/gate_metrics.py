@@ -29,7 +29,9 @@ from ingressctl.rollouts.request_totals import find_bound
 from ingressctl.sources.kserve.common import deployment_modes
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
 from ingressctl.sources.kserve.inferenceservice.status import restored_revisions
-from ingressctl.sources.kserve.inferenceservice.workloads.grace_periods import DEFAULT_TIMEOUT
+from ingressctl.sources.kserve.inferenceservice.workloads.timeouts.grace_periods import (
+    DEFAULT_TIMEOUT,
+)
 from ingressctl.sources.kserve.rollouts import gateway_services
 
 MIN_READ_INTERVAL = Duration(seconds=10)

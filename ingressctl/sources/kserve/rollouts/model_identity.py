@@ -24,7 +24,8 @@ from ingressctl.sources.kserve.inferenceservice.errors import ComponentError
 from ingressctl.sources.kserve.inferenceservice.podspec import model_fields, predictor_pod
 from ingressctl.sources.kserve.inferenceservice.podspec.predictor_pod import ResolvedPredictor
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
-from ingressctl.sources.kserve.inferenceservice.workloads import canaries, promotions
+from ingressctl.sources.kserve.inferenceservice.workloads import canaries
+from ingressctl.sources.kserve.inferenceservice.workloads.canary_changes import promotions
 from ingressctl.sources.kserve.pods import names
 from ingressctl.sources.kserve.rollouts import target
 

@@ -13,7 +13,7 @@ from ingressctl.finding_codes import codes
 from ingressctl.sources.kserve.common import release_gaps, released_plans
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
 from ingressctl.sources.kserve.inferenceservice.views import DISABLE_AUTO_UPDATE
-from ingressctl.sources.kserve.inferenceservice.workloads import split_bypass
+from ingressctl.sources.kserve.inferenceservice.workloads.callers import split_bypass
 from ingressctl.sources.kserve.rollouts import model_identity
 
 _KAI = re.compile(r"\bkai\b")

@@ -33,7 +33,7 @@ from ingressctl.core.status import conditions, route_status, workload_progress
 from ingressctl.sources.kserve.inferenceservice import edit_identity
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
 from ingressctl.sources.kserve.inferenceservice.status import revisions
-from ingressctl.sources.kserve.inferenceservice.workloads import promotions
+from ingressctl.sources.kserve.inferenceservice.workloads.canary_changes import promotions
 from ingressctl.sources.kserve.rollouts import (
     model_identity,
     scopes,

@@ -27,7 +27,7 @@ from ingressctl.finding_codes import codes
 from ingressctl.sources.kserve.checks.context import KServeContext
 from ingressctl.sources.kserve.inferenceservice.alias import in_cluster, stored_alias
 from ingressctl.sources.kserve.inferenceservice.alias.local_gateway import Obstacle
-from ingressctl.sources.kserve.inferenceservice.workloads import caller_edits
+from ingressctl.sources.kserve.inferenceservice.workloads.callers import caller_edits
 
 _CLIENT_KINDS = (
     *(INFERENCE_SERVICE, KNATIVE_SERVICE, DEPLOYMENT, POD, CONFIG_MAP),

@@ -14,8 +14,8 @@ from ingressctl.core.snapshot import Reader
 from ingressctl.finding_codes import codes
 from ingressctl.sources.kserve.checks.context import KServeContext
 from ingressctl.sources.kserve.inferenceservice.alias import in_cluster
-from ingressctl.sources.kserve.inferenceservice.workloads import split_bypass
-from ingressctl.sources.kserve.inferenceservice.workloads.split_bypass import Bypass
+from ingressctl.sources.kserve.inferenceservice.workloads.callers import split_bypass
+from ingressctl.sources.kserve.inferenceservice.workloads.callers.split_bypass import Bypass
 
 
 def check(context: KServeContext) -> Iterator[Finding]:

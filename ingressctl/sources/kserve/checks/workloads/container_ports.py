@@ -20,7 +20,10 @@ from ingressctl.sources.kserve.checks.context import KServeContext
 from ingressctl.sources.kserve.common import default_runtimes, models, servers
 from ingressctl.sources.kserve.inferenceservice.podspec import pods
 from ingressctl.sources.kserve.inferenceservice.service_ports import is_grpc
-from ingressctl.sources.kserve.inferenceservice.workloads.services import AGENT_PORT, CONTAINER_PORT
+from ingressctl.sources.kserve.inferenceservice.workloads.builders.services import (
+    AGENT_PORT,
+    CONTAINER_PORT,
+)
 
 _LOCAL_HOST = re.compile(r"(?:http://)?(?:localhost|127\.0\.0\.1|0\.0\.0\.0):(\d+)")
 

@@ -15,7 +15,7 @@ from ingressctl.sources.kserve.inferenceservice import service_ports, variant_op
 from ingressctl.sources.kserve.inferenceservice.reconcile_state import RoutingContext
 from ingressctl.sources.kserve.inferenceservice.routes import variant_rules
 from ingressctl.sources.kserve.inferenceservice.tags import standard_rules
-from ingressctl.sources.kserve.inferenceservice.workloads import canary_updates
+from ingressctl.sources.kserve.inferenceservice.workloads.canary_changes import canary_updates
 
 
 def list_ready_canaries(context: RoutingContext) -> tuple[Canary, ...]:

@@ -38,7 +38,9 @@ from ingressctl.sources.kserve.inferenceservice import component_hosts, service_
 from ingressctl.sources.kserve.inferenceservice.reconcile_state import RoutingContext
 from ingressctl.sources.kserve.inferenceservice.routes import canary_weights, path_routes, patterns
 from ingressctl.sources.kserve.inferenceservice.tags import standard_rules
-from ingressctl.sources.kserve.inferenceservice.workloads.grace_periods import DEFAULT_TIMEOUT
+from ingressctl.sources.kserve.inferenceservice.workloads.timeouts.grace_periods import (
+    DEFAULT_TIMEOUT,
+)
 
 ROLES: dict[str, Role] = {
     "predictor": "stable",

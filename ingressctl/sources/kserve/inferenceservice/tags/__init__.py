@@ -12,7 +12,7 @@
 
 For a graph, ingressctl's router refuses a tag itself, with status 400, so this also covers a
 private or Knative-mode graph. The allowed tags are part of its mounted graph
-(`cluster.controller.router_refresh`). The graph's route refuses the tag instead if the router is
+(`cluster.controller.writes.router_refresh`). Its route refuses the tag instead if the router is
 KServe's, if `router.graphSource` is `Argument`, if the tag of the router's image is not the
 controller's version, and after an upgrade until the earlier routers are gone. A service without a
 canary ignores the tags of a graph's other steps at its in-cluster hosts.

@@ -17,7 +17,7 @@ from ingressctl.core.calls.backends import Identity
 from ingressctl.core.snapshot import Reader
 from ingressctl.sources.kserve.inferenceservice.alias import alias_moves, in_cluster, stored_alias
 from ingressctl.sources.kserve.inferenceservice.tags import names, sole_version, transformers
-from ingressctl.sources.kserve.inferenceservice.workloads import split_bypass
+from ingressctl.sources.kserve.inferenceservice.workloads.callers import split_bypass
 
 
 def may_drop_tags(service: InferenceService, mode: str, reader: Reader) -> bool:

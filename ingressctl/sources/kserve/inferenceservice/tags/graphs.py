@@ -62,7 +62,7 @@ from ingressctl.sources.kserve.inferenceservice.tags import (
     sole_version,
     transformers,
 )
-from ingressctl.sources.kserve.inferenceservice.workloads import split_bypass, used_backends
+from ingressctl.sources.kserve.inferenceservice.workloads.callers import split_bypass, used_backends
 
 _AWAIT_TRANSFORMER = "wait until the earlier pods of the transformer have been replaced"
 _NO_STEP = "none"

@@ -30,7 +30,7 @@ from ingressctl.core.status.route_status import SOLE_VERSION_ANNOTATION
 from ingressctl.sources.kserve.inferenceservice.phase_result import ComponentsResult
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
 from ingressctl.sources.kserve.inferenceservice.tags import names
-from ingressctl.sources.kserve.inferenceservice.workloads import canary_updates
+from ingressctl.sources.kserve.inferenceservice.workloads.canary_changes import canary_updates
 
 _State = Literal["pending", "valid", "ending"]
 

@@ -22,7 +22,7 @@ from ingressctl.core.snapshot import Reader
 from ingressctl.sources.kserve.inferenceservice.alias import alias_moves, in_cluster, stored_alias
 from ingressctl.sources.kserve.inferenceservice.alias.local_gateway import LocalGateway, Obstacle
 from ingressctl.sources.kserve.inferenceservice.alias.stored_alias import is_in_transformer
-from ingressctl.sources.kserve.inferenceservice.workloads import caller_edits, split_bypass
+from ingressctl.sources.kserve.inferenceservice.workloads.callers import caller_edits, split_bypass
 
 
 def is_declared(service: InferenceService) -> bool:

@@ -32,24 +32,25 @@ from ingressctl.sources.kserve.inferenceservice.status import (
     workload_status,
 )
 from ingressctl.sources.kserve.inferenceservice.workload import Workload
-from ingressctl.sources.kserve.inferenceservice.workloads import (
+from ingressctl.sources.kserve.inferenceservice.workloads import canaries, port_changes
+from ingressctl.sources.kserve.inferenceservice.workloads.builders import (
     api_validation,
     autoscalers,
-    canaries,
     collectors,
     deployments,
-    grace_periods,
-    handover,
     image_names,
     knative_services,
     knative_traffic,
     model_list,
     model_mounts,
     multi_node,
-    port_changes,
     readiness_probes,
-    request_durations,
     services,
+)
+from ingressctl.sources.kserve.inferenceservice.workloads.canary_changes import handover
+from ingressctl.sources.kserve.inferenceservice.workloads.timeouts import (
+    grace_periods,
+    request_durations,
     stream_timeouts,
 )
 

@@ -33,7 +33,7 @@ from ingressctl.sources.kserve.inferenceservice.phase_result import ComponentsRe
 from ingressctl.sources.kserve.inferenceservice.podspec import pods
 from ingressctl.sources.kserve.inferenceservice.reconcile_state import StatusDraft
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
-from ingressctl.sources.kserve.inferenceservice.workloads import grace_periods
+from ingressctl.sources.kserve.inferenceservice.workloads.timeouts import grace_periods
 
 ANNOTATION = "ingressctl.dev/kept-templates"
 

@@ -23,7 +23,10 @@ from ingressctl.core.routing.headless import is_headless
 from ingressctl.core.status import conditions, workload_progress
 from ingressctl.sources.kserve.inferenceservice import service_ports
 from ingressctl.sources.kserve.inferenceservice.podspec import pods
-from ingressctl.sources.kserve.inferenceservice.workloads.services import AGENT_PORT, CONTAINER_PORT
+from ingressctl.sources.kserve.inferenceservice.workloads.builders.services import (
+    AGENT_PORT,
+    CONTAINER_PORT,
+)
 
 NAME_ANNOTATION = "ingressctl.dev/port-name"
 """Marks a template to which the name was added. It stays until something else replaces the pods."""

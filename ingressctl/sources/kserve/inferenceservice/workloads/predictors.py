@@ -26,10 +26,9 @@ from ingressctl.sources.kserve.inferenceservice.status import (
     workload_status,
 )
 from ingressctl.sources.kserve.inferenceservice.workload import Workload
-from ingressctl.sources.kserve.inferenceservice.workloads import (
-    canaries,
+from ingressctl.sources.kserve.inferenceservice.workloads import canaries, component_objects
+from ingressctl.sources.kserve.inferenceservice.workloads.canary_changes import (
     canary_updates,
-    component_objects,
     handover,
     held_handover,
     kserve_backends,

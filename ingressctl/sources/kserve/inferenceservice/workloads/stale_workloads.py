@@ -21,7 +21,7 @@ from ingressctl.core.kinds import (
 from ingressctl.core.source import scaling
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
 from ingressctl.sources.kserve.inferenceservice.workload import COMPONENT_LABEL, ISVC_LABEL
-from ingressctl.sources.kserve.inferenceservice.workloads import multi_node
+from ingressctl.sources.kserve.inferenceservice.workloads.builders import multi_node
 
 KINDS = (DEPLOYMENT, SERVICE, KNATIVE_SERVICE, COLLECTOR, *scaling.KINDS)
 

@@ -11,7 +11,7 @@ from ingressctl.core.results.outcome import Outcome
 from ingressctl.rollouts.pools import Sizing
 from ingressctl.rollouts.verdicts import History
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
-from ingressctl.sources.kserve.inferenceservice.workloads import promotions
+from ingressctl.sources.kserve.inferenceservice.workloads.canary_changes import promotions
 from ingressctl.sources.kserve.rollouts import (
     decision,
     obstacles,

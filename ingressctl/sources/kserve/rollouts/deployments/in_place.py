@@ -25,7 +25,7 @@ from ingressctl.core.status import workload_progress
 from ingressctl.rollouts import room
 from ingressctl.rollouts.verdicts import History
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
-from ingressctl.sources.kserve.inferenceservice.workloads import promotions
+from ingressctl.sources.kserve.inferenceservice.workloads.canary_changes import promotions
 from ingressctl.sources.kserve.pods import pod_health
 from ingressctl.sources.kserve.rollouts import model_identity, pod_pools
 from ingressctl.sources.kserve.rollouts.deployments import sizes

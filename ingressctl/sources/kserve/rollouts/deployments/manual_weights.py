@@ -23,11 +23,11 @@ from ingressctl.rollouts import room
 from ingressctl.rollouts.pools import Pool, RolloutCapacity, Sizing, count_part, divide_up
 from ingressctl.sources.kserve.inferenceservice.reconcile_state import StatusDraft
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
-from ingressctl.sources.kserve.inferenceservice.workloads import (
-    canaries,
+from ingressctl.sources.kserve.inferenceservice.workloads import canaries
+from ingressctl.sources.kserve.inferenceservice.workloads.callers import split_bypass
+from ingressctl.sources.kserve.inferenceservice.workloads.canary_changes import (
     canary_updates,
     promotions,
-    split_bypass,
 )
 from ingressctl.sources.kserve.rollouts import manual_steps, model_identity, pod_pools, target
 from ingressctl.sources.kserve.rollouts.deployments import sizes

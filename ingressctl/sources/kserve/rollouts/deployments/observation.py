@@ -19,11 +19,9 @@ from ingressctl.sources.kserve.inferenceservice.phase_result import ComponentsRe
 from ingressctl.sources.kserve.inferenceservice.reconcile_state import StatusDraft
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
 from ingressctl.sources.kserve.inferenceservice.status import runtime_status, workload_status
-from ingressctl.sources.kserve.inferenceservice.workloads import (
-    component_objects,
-    deployments,
-    split_bypass,
-)
+from ingressctl.sources.kserve.inferenceservice.workloads import component_objects
+from ingressctl.sources.kserve.inferenceservice.workloads.builders import deployments
+from ingressctl.sources.kserve.inferenceservice.workloads.callers import split_bypass
 from ingressctl.sources.kserve.pods import pod_health
 from ingressctl.sources.kserve.pods.pod_health import TEMPLATE_LABEL, Health
 from ingressctl.sources.kserve.rollouts import pod_pools, target, workload_state

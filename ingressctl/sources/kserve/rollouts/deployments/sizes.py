@@ -12,7 +12,9 @@ from ingressctl.core.status import workload_progress
 from ingressctl.rollouts import room
 from ingressctl.rollouts.pools import Pool, RolloutCapacity, Sizing, count_part
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
-from ingressctl.sources.kserve.inferenceservice.workloads import canaries, promotions, split_bypass
+from ingressctl.sources.kserve.inferenceservice.workloads import canaries
+from ingressctl.sources.kserve.inferenceservice.workloads.callers import split_bypass
+from ingressctl.sources.kserve.inferenceservice.workloads.canary_changes import promotions
 from ingressctl.sources.kserve.pods import names, pod_health
 from ingressctl.sources.kserve.rollouts import pod_pools
 

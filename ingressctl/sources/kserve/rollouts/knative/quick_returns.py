@@ -15,7 +15,7 @@ from ingressctl.api.refs import labels_of
 from ingressctl.core.kinds import POD
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
 from ingressctl.sources.kserve.inferenceservice.status import restored_revisions
-from ingressctl.sources.kserve.inferenceservice.workloads import promotion_room
+from ingressctl.sources.kserve.inferenceservice.workloads.canary_changes import promotion_room
 from ingressctl.sources.kserve.rollouts.knative import revision_state
 from ingressctl.sources.kserve.rollouts.knative.revision_sizes import Versions
 from ingressctl.sources.kserve.rollouts.knative.revision_state import Revision

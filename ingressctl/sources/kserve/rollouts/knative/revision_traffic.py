@@ -20,7 +20,7 @@ from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw
 from ingressctl.api.traffic import FULL_PERCENT
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
-from ingressctl.sources.kserve.inferenceservice.workloads.knative_traffic import LATEST
+from ingressctl.sources.kserve.inferenceservice.workloads.builders.knative_traffic import LATEST
 from ingressctl.sources.kserve.rollouts.knative import frozen_routes, revision_state
 from ingressctl.sources.kserve.rollouts.knative.revision_state import Revision
 

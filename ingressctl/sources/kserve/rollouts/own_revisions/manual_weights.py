@@ -15,7 +15,8 @@ from ingressctl.core.results.outcome import Outcome
 from ingressctl.rollouts.pools import RolloutCapacity, Sizing
 from ingressctl.sources.kserve.inferenceservice.reconcile_state import StatusDraft
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
-from ingressctl.sources.kserve.inferenceservice.workloads import canaries, knative_traffic
+from ingressctl.sources.kserve.inferenceservice.workloads import canaries
+from ingressctl.sources.kserve.inferenceservice.workloads.builders import knative_traffic
 from ingressctl.sources.kserve.rollouts import manual_steps, target
 from ingressctl.sources.kserve.rollouts.knative import (
     revision_pools,

@@ -30,7 +30,7 @@ from ingressctl.sources.kserve.inferenceservice.status import (
     saved_revisions,
     workload_status,
 )
-from ingressctl.sources.kserve.inferenceservice.workloads import knative_traffic
+from ingressctl.sources.kserve.inferenceservice.workloads.builders import knative_traffic
 from ingressctl.sources.kserve.rollouts import model_identity, target
 from ingressctl.sources.kserve.rollouts.knative import (
     frozen_routes,

@@ -10,7 +10,7 @@ from ingressctl.api.records import replace
 from ingressctl.api.refs import annotations_of
 from ingressctl.rollouts.verdicts import History
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
-from ingressctl.sources.kserve.inferenceservice.workloads.knative_traffic import LATEST
+from ingressctl.sources.kserve.inferenceservice.workloads.builders.knative_traffic import LATEST
 from ingressctl.sources.kserve.rollouts import served_specs, storage
 from ingressctl.sources.kserve.rollouts.knative import revision_state
 from ingressctl.sources.kserve.rollouts.pinned_routes.revisions import Component

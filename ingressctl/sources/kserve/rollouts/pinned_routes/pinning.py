@@ -35,7 +35,7 @@ from ingressctl.sources.kserve.inferenceservice.status.revisions import (
     get_latest_percent,
     get_percent,
 )
-from ingressctl.sources.kserve.inferenceservice.workloads.knative_traffic import LATEST
+from ingressctl.sources.kserve.inferenceservice.workloads.builders.knative_traffic import LATEST
 from ingressctl.sources.kserve.rollouts.knative import revision_state, revision_traffic
 from ingressctl.sources.kserve.rollouts.knative.revision_state import Revision
 from ingressctl.sources.kserve.rollouts.pinned_routes import revisions

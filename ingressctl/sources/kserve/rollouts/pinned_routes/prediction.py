@@ -33,8 +33,11 @@ from ingressctl.rollouts import verdicts
 from ingressctl.rollouts.verdicts import History
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
 from ingressctl.sources.kserve.inferenceservice.status import restored_revisions
-from ingressctl.sources.kserve.inferenceservice.workloads import knative_traffic
-from ingressctl.sources.kserve.inferenceservice.workloads.knative_traffic import LATEST, Target
+from ingressctl.sources.kserve.inferenceservice.workloads.builders import knative_traffic
+from ingressctl.sources.kserve.inferenceservice.workloads.builders.knative_traffic import (
+    LATEST,
+    Target,
+)
 from ingressctl.sources.kserve.rollouts import (
     acceptance,
     comparison,

@@ -14,7 +14,7 @@ from ingressctl.plan.simulate import engine
 from ingressctl.providers.envoy import snapshot
 from ingressctl.providers.envoy.routing import table_reader
 from ingressctl.sources.kserve.inferenceservice.alias.in_cluster import ANNOTATION
-from ingressctl.sources.kserve.inferenceservice.workloads import split_bypass
+from ingressctl.sources.kserve.inferenceservice.workloads.callers import split_bypass
 from tests.envoy.traces import ends
 from tests.unit.plan.simulate.simulation import MODEL, Simulation, canaries, service
 from tests.unit.sources.kserve.inferencegraph.builders import NOW

@@ -19,7 +19,7 @@ from ingressctl.plan.simulate import engine
 from ingressctl.reconcile.resources import cache_filter
 from ingressctl.sources.kserve.inferenceservice import reconcile
 from ingressctl.sources.kserve.inferenceservice.errors import ComponentError
-from ingressctl.sources.kserve.inferenceservice.workloads import multi_node
+from ingressctl.sources.kserve.inferenceservice.workloads.builders import multi_node
 from tests.unit.plan.simulate.simulation import Simulation, canaries, service
 from tests.unit.sources.kserve.inferencegraph.builders import NOW
 from tests.unit.sources.kserve.pods.builders import mounts, pod, storage_container

@@ -6,7 +6,7 @@ from typing import Any
 import pytest
 
 from ingressctl.sources.kserve.inferenceservice.status import revisions
-from ingressctl.sources.kserve.inferenceservice.workloads import knative_traffic
+from ingressctl.sources.kserve.inferenceservice.workloads.builders import knative_traffic
 
 URL = "http://iris-predictor.team-a.example.com"
 

@@ -6,7 +6,8 @@ import pytest
 
 from ingressctl.api.records import replace
 from ingressctl.sources.kserve.inferenceservice import pod_formats, reconcile
-from ingressctl.sources.kserve.inferenceservice.workloads import kept_templates, promotions
+from ingressctl.sources.kserve.inferenceservice.workloads import kept_templates
+from ingressctl.sources.kserve.inferenceservice.workloads.canary_changes import promotions
 from tests.unit.sources.kserve.inferenceservice import builders
 
 CLASS = "serving.kserve.io/autoscalerClass"

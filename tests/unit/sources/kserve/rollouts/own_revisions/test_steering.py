@@ -10,7 +10,7 @@ from ingressctl.api.records import replace
 from ingressctl.api.refs import ref_of
 from ingressctl.core.results.outcome import Child
 from ingressctl.rollouts.pools import Sizing
-from ingressctl.sources.kserve.inferenceservice.workloads import knative_traffic
+from ingressctl.sources.kserve.inferenceservice.workloads.builders import knative_traffic
 from ingressctl.sources.kserve.rollouts import scopes
 from ingressctl.sources.kserve.rollouts.own_revisions import steering
 from tests.unit.sources.kserve.inferenceservice import builders

@@ -1,0 +1,1 @@
+"""Extend typer's argument parsing, help and shell completion."""

@@ -1,0 +1,1 @@
+"""The flags of ``run`` and ``up``, and the configuration that they select."""

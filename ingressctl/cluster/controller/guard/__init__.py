@@ -1,0 +1,1 @@
+"""Run the mass-change guard in the controller: its holds, its baseline and its reports."""

@@ -1,0 +1,1 @@
+"""Execute a write plan against the API server."""

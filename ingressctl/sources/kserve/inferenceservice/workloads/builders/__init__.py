@@ -1,0 +1,1 @@
+"""Build a component's Deployment, Service, autoscaler or Knative Service."""

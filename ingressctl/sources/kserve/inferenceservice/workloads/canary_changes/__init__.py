@@ -1,0 +1,1 @@
+"""Order the writes that update, promote or remove a Standard-mode canary."""

@@ -1,0 +1,1 @@
+"""Give a component's pods the time to finish their requests."""

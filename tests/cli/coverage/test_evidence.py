@@ -4,8 +4,8 @@ import pytest
 
 from ingressctl.api.formats.merge_patch import apply_merge_patch
 from tests.cli.cli_runner import run
+from tests.cli.coverage.argo_repository import OPENED, build_application, build_model, check
 from tests.cli.coverage.gate_repository import git, start
-from tests.cli.coverage.test_repairs import OPENED, build_application, build_model, check
 from tests.cli.repository.files import needs_kustomize, obj, write
 
 UNCHECKED = "[IC1701]"

@@ -5,27 +5,16 @@ from pathlib import Path
 
 import pytest
 
-from tests.cli.cli_runner import run
+from tests.cli.coverage.argo_repository import (
+    OPENED,
+    build_application,
+    build_model,
+    check,
+)
 from tests.cli.coverage.gate_repository import git, start
 from tests.cli.repository.files import commit, needs_kustomize, obj, write
 
-GATE = ("check", "--prune", "--setup", "kserve")
-PRIVATE = {"networking.knative.dev/visibility": "cluster-local"}
-OPENED = "[IC3502]"
 LISTING = "models/kustomization.yaml"
-
-
-def build_model(name="oak", labels=PRIVATE):
-    model = {"modelFormat": {"name": "sklearn"}, "storageUri": f"gs://models/{name}/1"}
-    spec = {"predictor": {"model": model}}
-    service = obj("serving.kserve.io/v1beta1", "InferenceService", name, "lab", spec=spec)
-    return service | {"metadata": service["metadata"] | {"labels": labels}}
-
-
-def build_application(name, path="", url="https://git.example.com/ml/serving.git"):
-    destination = {"server": "https://kubernetes.default.svc", "namespace": "lab"}
-    spec = {"destination": destination, "source": {"repoURL": url, "path": path or name}}
-    return obj("argoproj.io/v1alpha1", "Application", name, "argocd", spec=spec)
 
 
 MODELS = {
@@ -58,10 +47,6 @@ def merge(*edits):
     for files in edits:
         write(files)
         commit()
-
-
-def check(against="git:HEAD", inputs=("-f", ".", "-R")):
-    return run(*GATE, *inputs, "--against", against)
 
 
 def assert_only_the_repair_passes(finding=OPENED, **flags):

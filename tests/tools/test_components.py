@@ -23,7 +23,7 @@ BUILT = {
 
 
 def read_versions(folder):
-    """Return the version of each module that Go builds: its replacement, or else the required one."""
+    """Return the version that Go builds of each module, after its replacement."""
     text = (go_build.TOOLS / folder / "go.mod").read_text("utf-8")
     required = re.findall(r"(?m)^(?:\t|require )(\S+) (v\S+)", text)
     return dict([*required, *re.findall(r"=> (\S+) (v\S+)", text)])

@@ -5,6 +5,7 @@ from typing import get_args
 
 from ingressctl.api.annotations import registry
 from ingressctl.core.compat import differences
+from ingressctl.core.compat.difference_tables import graphs, kingress, routes, serving, workloads
 from ingressctl.core.provider import HEADER_EDITS, Capability, Provider, get_traits
 from ingressctl.core.source.permissions import READ, ROUTES, WRITES, PolicyRule
 from ingressctl.extensions.kingress.adapter_registry import get_adapter
@@ -60,12 +61,19 @@ def _format_kinds(annotation: registry.Annotation) -> str:
 
 
 def format_switches() -> str:
-    """Return the table of compatibility switches. `version --differences` has their reasons."""
-    rows = []
-    for row in differences.TABLE:
-        adoption = f" KServe {row.adopted} adopted the fix." if row.adopted else ""
-        rows.append((f"`{row.name}`", row.reference + adoption, row.better))
-    return format_table(("Switch", "KServe or Knative", "ingressctl"), rows)
+    """Return an index of the compatibility switches, which `version --differences` describes."""
+    topics = {
+        "Routes and status": routes.DIFFERENCES,
+        "Admission, runtimes, workloads and pods": workloads.DIFFERENCES,
+        "InferenceGraphs and their router": graphs.DIFFERENCES,
+        "Knative's network layer": kingress.DIFFERENCES,
+        "Knative Serving": serving.DIFFERENCES,
+    }
+    rows = [
+        (topic, ", ".join(sorted(f"`{switch.name}`" for switch in switches)))
+        for topic, switches in topics.items()
+    ]
+    return format_table(("Topic", "Switches"), rows)
 
 
 def format_fixed_differences() -> str:

@@ -4,6 +4,7 @@ import re
 
 import pytest
 
+from ingressctl.core.compat import differences
 from ingressctl.plan import doc_tables
 from tests.docs.anchors import list_anchors
 from tools.docs import generator
@@ -34,6 +35,11 @@ def test_relative_links_resolve(page):
 def test_every_table_is_published():
     text = "".join(page.read_text("utf-8") for page in generator.PAGES)
     assert set(generator.TABLES) <= {block["name"] for block in generator.BLOCK.finditer(text)}
+
+
+def test_the_index_of_switches_has_each_switch_once():
+    listed = re.findall(r"`([\w-]+)`", doc_tables.format_switches())
+    assert sorted(listed) == sorted(row.name for row in differences.TABLE)
 
 
 def test_every_capability_is_described():

@@ -271,7 +271,9 @@ class ApiServer:
         return kind
 
     def _build_list_item(self, info: RequestInfo, obj: dict[str, Any]) -> dict[str, Any]:
-        return info.convert(obj)
+        """Omit the type of a core kind, as a real server does."""
+        omitted = () if info.group else ("apiVersion", "kind")
+        return {key: value for key, value in info.convert(obj).items() if key not in omitted}
 
     async def discover(self, info: RequestInfo) -> web.StreamResponse:
         served = (

@@ -14,12 +14,15 @@ MANAGER = "ingressctl-release"
 
 async def list_objects(client: RestClient, kind: Kind, namespaces: Collection[str]) -> list[Raw]:
     """Return the objects of some namespaces, or of all. A missing CRD has none."""
+    resource = kinds.BY_IDENTITY[kind]
+    # In a list of a built-in kind, the items have no type.
+    type_meta = {"apiVersion": resource.api_version(resource.versions[0]), "kind": resource.kind}
     found: list[Raw] = []
     try:
         for namespace in namespaces or ("",):
             path = get_path(Ref(*kind, namespace, "")).removesuffix("/")
             async for page, _ in client.list_pages(path, codec.decode_object, retry=retries.send):
-                found += page
+                found += ({**type_meta, **item} for item in page)
     except ApiStatusError as error:
         if error.status != api_errors.NOT_FOUND:  # KServe or Knative was uninstalled first
             raise

@@ -121,9 +121,10 @@ def list_pending_at_alias(
     events = result.outcome.events
     yield from (event.message for event in events if event.reason == conditions.CALLERS_MOVING)
 
-    def list_shares(route: Raw) -> set[tuple[Ref, int | None]]:
+    def list_shares(route: Raw) -> set[tuple[Ref, int]]:
         backends = stored_routes.iter_object_backends([route], result.providers)
-        return {(backend.service, backend.weight) for backend in backends}
+        # The API server gives a backend without a weight the weight 1.
+        return {(item.service, 1 if item.weight is None else item.weight) for item in backends}
 
     stored = {child.ref: child.obj for child in node.children}
     for desired in result.output.objects:

@@ -67,7 +67,8 @@ def _resize(
     predictor = after.get_component_spec("predictor")
     percent, pods = 0, 1
     if model_names.describe_spec(own) == model_names.describe_spec(predictor):
-        percent = max(canary.trafficPercent, 1)  # a plan may have given it more than the spec
+        # A plan may have given it more than the spec. KServe's own routes would obey that 1%.
+        percent = max(canary.trafficPercent, 0 if after.reader.settings.has_only_rollouts else 1)
         pods = canaries.compute_canary_replicas(canary, before.service, reader=before.reader)
     limit = after.service.spec.predictor.minReplicas
     predictor = {**entry["predictor"], "minReplicas": min(pods, 1 if limit is None else limit)}

@@ -104,8 +104,8 @@ def _has_released_plans(snapshot: Snapshot, installed: Sequence[InstalledControl
     deployments = [snapshot.get(item.ref) or {} for item in installed if steers_revisions(item)]
     if not all(map(controllers.is_down, deployments)):
         return False
-    are_unpinned = (progress.is_unpinned for _, progress in _iter_steered_services(snapshot))
-    return any(are_unpinned) if deployments else all(are_unpinned)
+    are_unpinned = [progress.is_unpinned for _, progress in _iter_steered_services(snapshot)]
+    return any(are_unpinned) and (bool(deployments) or all(are_unpinned))
 
 
 def _detect_writers(

@@ -6,11 +6,13 @@ import shutil
 import pytest
 
 from ingressctl.api.annotations.keys import SPLIT_IN_CLUSTER
+from ingressctl.api.kserve import held_canaries
 from ingressctl.api.kserve.inferenceservices import TAG_ANNOTATION
 from ingressctl.api.refs import Ref, annotations_of, ref_of
 from ingressctl.core.kinds import GATEWAY, HTTP_ROUTE
 from ingressctl.core.routing import alias_service
 from ingressctl.plan.installation import setup_detection
+from ingressctl.reconcile.diff import equality
 from tests import tiers
 from tests.cli import cli_runner
 from tests.predictions import releases
@@ -87,6 +89,7 @@ def test_the_set_up_is_detected_without_a_controllers_deployment(cluster):
     cluster.deploy(service())
     evidence = setup_detection.detect(cluster.snapshot)
     assert (evidence.setup, evidence.has_rollouts) == ("kserve", True)
+    assert not evidence.has_released_plans
 
 
 def test_the_route_is_only_at_the_local_gateway_and_reads_no_tag(cluster):
@@ -127,3 +130,19 @@ def test_an_uninstall_leaves_the_alias_at_the_predictor_whatever_the_shares(clus
     assert alias["spec"]["externalName"] == f"m-predictor.{NAMESPACE}.svc.cluster.local"
     assert alias_service.MOVED_AT not in annotations_of(alias)
     assert ROUTE not in cluster.api.objects
+
+
+def test_wait_ends_after_a_promotion_although_the_server_adds_a_weight(cluster, tmp_path):
+    cluster.deploy(service(), service("v1", "v2", 30), service("v2"))
+    route = cluster.api.objects[ROUTE]
+    cluster.api.objects[ROUTE] = {**route, "spec": equality.normalize_spec(route)}
+    assert "condition met" in ask(cluster, tmp_path, "wait", "isvc/m").out
+
+
+def test_the_last_edit_of_a_promotion_gives_the_canary_no_share_again(cluster):
+    cluster.deploy(service(), service("v2", "v2", 30), service("v2", "v2", 0))
+    cluster.sync(service("v2"))
+    held = held_canaries.map_held(cluster.get(service()))
+    assert held["blue"]["trafficPercent"] == 0
+    cluster.settle()
+    assert "canary" not in cluster.get(service())["spec"]

@@ -24,7 +24,7 @@ def check_controller(scope: ServiceScope) -> Finding | None:
     """Report a plan that the cluster's controllers can never run."""
     settings = scope.reader.settings
     can_split_revisions = "workloads" in settings.write or settings.controller.drives_revisions
-    lacks_knative = KNATIVE_SERVICE in settings.absent
+    lacks_knative = settings.has_only_rollouts and KNATIVE_SERVICE in settings.absent
     if scope.is_standard and settings.has_only_rollouts:
         reason = "in Standard mode the routes split the traffic, and KServe writes them"
         remedy = "let ingressctl take over the routes (--write routes,rollouts)"
@@ -34,9 +34,8 @@ def check_controller(scope: ServiceScope) -> Finding | None:
         names = release_gaps.name_releases(Feature.CANARY_FIELDS, scope.reader)
         reason = f"{names['release']} has no spec.canary"
         remedy = f"upgrade to {names['since']}, or replace its controller with ingressctl"
-    elif scope.mode == "Knative" and settings.has_only_rollouts and lacks_knative:
-        reason = "the controller does not watch Knative, which was missing when it was installed"
-        remedy = "run helm upgrade"
+    elif scope.mode == "Knative" and (lacks_knative or settings.ignores_knative):
+        return released_plans.report_unwatched(scope.service.ref)
     elif scope.mode == "Knative" and can_split_revisions:
         return None
     elif scope.mode == "Knative" and settings.has_released_plans:

@@ -45,6 +45,7 @@ IN_STANDARD_MODE = {
     "iris-predictor-00001": "iris-predictor",
     "iris-predictor-00002": "iris-blue-predictor",
     "PREV   LATEST": "STABLE BLUE",
+    "STATE   MODEL": "STATE",
 }
 AGENT = """
 import http.server

@@ -27,7 +27,7 @@ spec: {{mtls: {{mode: STRICT}}}}
 
 # Istio derives a pod's identity from this field. The test cluster's API server does not default it.
 _DEFAULT_SERVICE_ACCOUNT = """
-apiVersion: admissionregistration.k8s.io/v1beta1
+apiVersion: admissionregistration.k8s.io/v1
 kind: MutatingAdmissionPolicy
 metadata: {name: default-service-account}
 spec:
@@ -40,7 +40,7 @@ spec:
     jsonPatch:
       expression: '[JSONPatch{op: "add", path: "/spec/serviceAccountName", value: "default"}]'
 ---
-apiVersion: admissionregistration.k8s.io/v1beta1
+apiVersion: admissionregistration.k8s.io/v1
 kind: MutatingAdmissionPolicyBinding
 metadata: {name: default-service-account}
 spec: {policyName: default-service-account}

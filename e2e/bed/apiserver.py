@@ -68,9 +68,6 @@ def _build_flags(
         f"--bind-address={settings.address}",
         f"--secure-port={port}",
         "--disable-admission-plugins=ServiceAccount",  # it would mount a token in every pod
-        # Kubernetes 1.34 has these policies only in beta, and the Service names of 1.36 in alpha.
-        "--feature-gates=MutatingAdmissionPolicy=true,RelaxedServiceNameValidation=true",
-        "--runtime-config=admissionregistration.k8s.io/v1beta1=true",
         "--enable-aggregator-routing=true",
         "--endpoint-reconciler-type=none",
         f"--enable-priority-and-fairness={fairness}",

@@ -40,7 +40,7 @@ _IMAGES = (
 
 # The test cluster runs without the ServiceAccount admission plugin, which would set this field.
 _DEFAULT_ACCOUNT = """
-apiVersion: admissionregistration.k8s.io/v1beta1
+apiVersion: admissionregistration.k8s.io/v1
 kind: MutatingAdmissionPolicy
 metadata: {name: default-account}
 spec:
@@ -53,7 +53,7 @@ spec:
     jsonPatch:
       expression: "[JSONPatch{op: 'add', path: '/spec/serviceAccountName', value: 'default'}]"
 ---
-apiVersion: admissionregistration.k8s.io/v1beta1
+apiVersion: admissionregistration.k8s.io/v1
 kind: MutatingAdmissionPolicyBinding
 metadata: {name: default-account}
 spec: {policyName: default-account}

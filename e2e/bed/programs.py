@@ -4,7 +4,7 @@ Go reuses a compiled package only if all its imports are the same. The modules t
 same versions of client-go and its dependencies, which saves several minutes for each of them.
 """
 
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from e2e.bed.components import IS_OLDEST, SELECTED
 from e2e.bed.conda import Package
@@ -51,14 +51,15 @@ def _select_package(name: str, component: str) -> Package | None:
     return Package(name, SELECTED[component].version) if IS_OLDEST else None
 
 
-def _define_kubernetes_program(name: str, package: str = "kubernetes-server") -> Program:
-    prebuilt = _select_package(package, "kubernetes")
+def _define_kubernetes_program(name: str) -> Program:
+    prebuilt = _select_package("kubernetes-server", "kubernetes")
     target = f"k8s.io/kubernetes/cmd/{name}"
     return Program(name, "kubernetes", target, _KUBERNETES_STAMPS, prebuilt=prebuilt)
 
 
 APISERVER = _define_kubernetes_program("kube-apiserver")
-KUBECTL = _define_kubernetes_program("kubectl", "kubernetes-client")
+# The tests use flags that the oldest kubectl lacks, such as `wait --for=create`.
+KUBECTL = replace(_define_kubernetes_program("kubectl"), prebuilt=None)
 CONTROLLER_MANAGER = _define_kubernetes_program("kube-controller-manager")
 NODE = tuple(map(_define_kubernetes_program, ("kubelet", "kube-proxy", "kube-scheduler")))
 # Kubernetes' module pins the etcd that it is tested with, and has most of its dependencies. Istio

@@ -34,7 +34,7 @@ _TITLES = ("SOURCE", "BACKEND", "DESIRED", "SERVED", "95% RANGE", "REQUESTS", "R
 
 
 class Request(NamedTuple):
-    """How long to count, and how to reach the gateways and the cluster."""
+    """The duration of a measurement, and the connections to the gateways and the cluster."""
 
     seconds: float
     gateway: gateway_flags.GatewayFlags

@@ -48,7 +48,7 @@ class Port(Record):
 
 
 class Policy(Record):
-    """What a NetworkPolicy says about one direction."""
+    """A NetworkPolicy's pod selector, and its ingress or egress rules."""
 
     ref: Ref
     pod_selector: Any

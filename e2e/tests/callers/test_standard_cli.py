@@ -1,6 +1,6 @@
-"""The CLI alone compares and measures a canary, on the real KServe with Envoy Gateway.
+"""The CLI alone compares and measures a canary, on the real KServe with Envoy Gateway and Flux.
 
-These tests need KServe's programs and manifests; see `e2e.addons.kserve`.
+These tests need those programs and their manifests; see `e2e.addons.kserve`.
 """
 
 import contextlib
@@ -13,8 +13,9 @@ import pytest
 import yaml
 
 from e2e import terminal
-from e2e.addons import kserve, manifests
+from e2e.addons import flux, kserve, manifests
 from e2e.bed import bed as beds
+from e2e.bed import poll
 from e2e.history import kserve_cluster
 
 PARTS = (beds.CONTROLLERS,)
@@ -63,9 +64,23 @@ def shell(bed, pods):
     return shell
 
 
-def test_a_canary_without_traffic_is_compared_in_three_commands(shell):
+@pytest.fixture(scope="module")
+def deploy(bed, shell):
+    """Return a function that commits the manifest, and waits until Flux has synced it."""
+    with flux.run(bed) as repository:
+        repository.deploy("shop", {"interval": "1h"})
+
+        def commit():
+            repository.push(yaml.safe_load((shell.folder / "apps" / "iris.yaml").read_text()))
+            verdict = poll.until("Flux has synced", repository.read_verdict, seconds=120)
+            assert verdict == "ReconciliationSucceeded"
+
+        yield commit
+
+
+def test_a_canary_without_traffic_is_compared_in_three_commands(shell, deploy):
+    deploy()
     output = shell.run("""exec 2>&1
-        kubectl apply -f apps
         ingressctl wait -f apps
         ingressctl canary iris compare -n shop -d @rows.jsonl
     """)
@@ -116,8 +131,10 @@ def measure(shell):
     return int(code), [item["result"] for item in (*found["total"], *found["addresses"])]
 
 
-def test_status_notices_a_caller_that_stays_at_the_stable_version(shell):
-    shell.run("ingressctl canary iris set 50 -n shop && ingressctl wait iris -n shop")
+def test_status_notices_a_caller_that_stays_at_the_stable_version(shell, deploy):
+    shell.run("ingressctl canary iris set 50 -f apps/iris.yaml")
+    deploy()
+    shell.run("ingressctl wait -f apps")
     with send_requests(f"http://{manifests.LOAD_BALANCER}", "iris-shop.example.com"):
         assert measure(shell) == (0, ["ok"] * 3)
     address = shell.run("kubectl get service iris-predictor -n shop -o=jsonpath={.spec.clusterIP}")

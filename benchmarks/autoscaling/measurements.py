@@ -53,7 +53,7 @@ class Replicas:
     def remove(self, ref: Ref, version: str) -> None:
         """Ignore deletions."""
 
-    def known(self, resource: Resource, space: str, label: str) -> tuple[Ref, ...]:
+    def known(self, resource: Resource, space: str, selector: str) -> tuple[Ref, ...]:
         """Return nothing, as no objects are cached."""
         return ()
 

@@ -55,7 +55,7 @@ GROUPS = (
     _KSERVE_HISTORY,
     replace(_KSERVE_HISTORY, name="e2e-kserve-history-next", repeats=_KSERVE_HISTORY),
     Group("e2e-kserve", _KSERVE_GUIDES, needs.prepare_kserve),
-    Group("e2e-kserve-kourier", ("install/test_kourier_and_flux.py",), needs.prepare_kourier),
+    Group("e2e-kserve-kourier", ("install/test_kourier_*",), needs.prepare_kourier),
     Group("e2e-kserve-rollouts", ("history/test_history_kserve_*",), needs.prepare_kserve),
     Group("e2e-kserve-upgrade", ("history/test_upgrade_kserve*",), needs.prepare_kserve),
     Group("e2e-callers", ("callers/*_alone.py",)),

@@ -58,8 +58,18 @@ def install(bed: Bed) -> None:
 
 def install_on_kourier(bed: Bed) -> None:
     """Install KServe as it documents for Kourier, in a cluster that has none of Istio's CRDs."""
+    install_knative_on_kourier(bed)
+    install_without_istio(bed)
+
+
+def install_knative_on_kourier(bed: Bed) -> None:
+    """Install Knative Serving with Kourier as its network layer."""
     knative.install(bed, kourier.KNATIVE_CONFIG, _KNATIVE_CONFIG)
     kourier.install(bed)
+
+
+def install_without_istio(bed: Bed) -> None:
+    """Install KServe so that it writes no VirtualService."""
     bed.kubectl("create", "namespace", kserve.NAMESPACE)
     kserve.install(bed, disableIstioVirtualHost=True)
     _finish(bed)

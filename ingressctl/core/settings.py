@@ -85,8 +85,6 @@ class Settings(Record, dict=True):
     """Whether this process is a controller that has no server to query for rollout gates."""
     has_released_plans: bool = False
     """Whether `release-rollouts` has left the revisions to KServe, and no replica has run since."""
-    ignores_knative: bool = False
-    """Whether the CLI has found a release with rollouts that does not watch Knative."""
     lacks_aliases: bool = False
     """Whether the CLI has found a release that leaves the routes to KServe and adds no aliases."""
     kept_private: frozenset[Ref] = frozenset()
@@ -107,12 +105,7 @@ class Settings(Record, dict=True):
     def controller(self) -> Controller:
         """The capabilities of the controllers that write the routes and the workloads."""
         has_rollouts = "rollouts" in self.write and not self.has_released_plans
-        return describe(
-            self.setup,
-            self.kserve_release,
-            has_rollouts=has_rollouts,
-            ignores_knative=self.ignores_knative,
-        )
+        return describe(self.setup, self.kserve_release, has_rollouts=has_rollouts)
 
     @cached_property
     def is_enabled(self) -> Callable[[str], bool]:

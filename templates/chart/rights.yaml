@@ -432,7 +432,7 @@ roles:
       verbs: [get, list, watch]
 - name: rollouts
   place: everywhere
-  when: [rollouts, knative]
+  when: [rollouts]
   blocks:
   - when: [writes]
     namespaced: true

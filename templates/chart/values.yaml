@@ -169,7 +169,8 @@ mesh:
 
 knative:
   # -- Watch Knative Services and the ConfigMaps in the knative-serving namespace, which must exist.
-  # Disable if Knative is not installed. Beside KServe, the chart detects that.
+  # Disable if Knative is not installed. Beside KServe, the chart detects that, and the controller
+  # follows a Knative that is installed later. With rollouts in `write`, it does so in any case.
   enabled: true
   # -- Be Knative's network layer for these ingress classes: istio, gateway-api, contour or kourier
   # (the built-in gateway). Uninstall Knative's own adapter for each of them.

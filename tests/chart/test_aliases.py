@@ -1,9 +1,12 @@
 """The release that leaves KServe's routes on gets what aliases need, with or without Knative."""
 
+import re
 import shutil
+from pathlib import Path
 
 import pytest
 
+import ingressctl
 from tests.simulator.gitops.webhooks import render
 
 pytestmark = pytest.mark.skipif(not shutil.which("helm"), reason="helm is not on the PATH")
@@ -25,19 +28,26 @@ def list_created(objects):
     return {name for rule in rules if "create" in rule["verbs"] for name in rule["resources"]}
 
 
-def test_without_knative_nothing_needs_its_namespace_or_blocks_an_edit():
-    objects = render(ROLLOUTS, KSERVE)
-    assert "--no-knative" in get_arguments(objects)
-    assert "knative-serving" not in {obj["metadata"].get("namespace") for obj in objects}
-    webhooks = [webhook for obj in objects for webhook in obj.get("webhooks") or ()]
-    assert [(item["name"], item["failurePolicy"]) for item in webhooks] == [
-        ("canary-fields.ingressctl.dev", "Ignore")
-    ]
+@pytest.mark.parametrize("values", [ROLLOUTS, "--values=values/beside-kserve.yaml"])
+def test_a_release_from_before_knative_differs_only_in_how_it_reads_its_config_maps(values):
+    before, after = render(values, KSERVE), render(values, KSERVE, KNATIVE)
+    assert "knative-serving" not in {obj["metadata"].get("namespace") for obj in before}
+    differing = [obj for obj in before if obj not in after]
+    assert [obj["kind"] for obj in differing] == ["ClusterRole", "ClusterRoleBinding", "Deployment"]
+    (rule,) = differing[0]["rules"]
+    flag = f"--knative-config-maps={','.join(rule['resourceNames'])}"
+    assert set(get_arguments(before)) ^ set(get_arguments(after)) == {flag}
 
 
-@pytest.mark.parametrize("apis", [(), (KSERVE, KNATIVE)], ids=["unknown", "installed"])
-def test_plans_keep_running_unless_knative_is_known_to_be_absent(apis):
-    assert "--knative" in get_arguments(render(ROLLOUTS, *apis))
+def test_rollouts_watch_knative_even_if_the_values_say_that_it_is_missing():
+    assert render(ROLLOUTS, "--set=knative.enabled=false") == render(ROLLOUTS, KSERVE)
+
+
+def test_each_of_knatives_config_maps_that_the_code_names_is_watched():
+    sources = (path.read_text() for path in Path(ingressctl.__file__).parent.rglob("*.py"))
+    named = {name for text in sources for name in re.findall(r'"(config-[a-z]+)"', text)}
+    flags = dict(word.partition("=")[::2] for word in get_arguments(render(ROLLOUTS, KSERVE)))
+    assert set(flags["--knative-config-maps"].split(",")) == named - {"config-namespace"}
 
 
 def test_a_release_without_providers_may_create_no_route():
@@ -48,12 +58,3 @@ def test_a_release_without_providers_may_create_no_route():
 def test_applying_the_rendered_chart_starts_no_job_that_moves_the_aliases():
     jobs = [obj for obj in render(ROLLOUTS, KSERVE) if obj["kind"] == "Job"]
     assert [job["metadata"]["annotations"]["helm.sh/hook"] for job in jobs] == ["post-delete"]
-
-
-def test_without_knative_the_controller_may_still_look_for_the_webhook_of_pins():
-    """It skips a configuration that is missing, but is not ready while it may not ask."""
-    rules = [rule for obj in render(ROLLOUTS, KSERVE) for rule in obj.get("rules", ())]
-    names = {
-        name for rule in rules if "patch" in rule["verbs"] for name in rule.get("resourceNames", ())
-    }
-    assert any(name.endswith("-route-pins") for name in names)

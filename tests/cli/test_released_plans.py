@@ -1,6 +1,5 @@
 """After `release-rollouts --outage`, the commands predict KServe, although the release stays."""
 
-import copy
 import json
 from functools import cache
 from time import monotonic
@@ -116,20 +115,6 @@ def test_a_controller_that_is_down_keeps_its_pins(tmp_path):
     objects, manifest = load("rest")
     result = run_on(tmp_path, [*objects, *install(ROLLOUTS)], set_version(manifest, "fix"), "check")
     assert (RELEASED in result.err, "IC7206" in result.out) == (False, True)
-
-
-@pytest.mark.parametrize("flags", [ROLLOUTS, WITH_ROUTES])
-def test_a_release_from_before_knative_runs_no_plan(tmp_path, flags):
-    objects, manifest = load("rest")
-    platform = [obj for obj in objects if obj["kind"].endswith(("ConfigMap", "Runtime"))]
-    objects = [*platform, manifest, *install((*flags, "--no-knative"), available=1)]
-    fix = set_version(copy.deepcopy(manifest), "fix")
-    result = run_on(tmp_path, objects, fix, "check", "-o", "json")
-    assert "does not watch Knative" in result.out
-    assert "IC7206" not in result.out, "no rollout starts"
-    assert "add --setup rollouts" not in result.out
-    preview = run_on(tmp_path, objects, fix, "preview", "-o", "human")
-    assert "m-predictor-00001 -> m-predictor-00002" in preview.out
 
 
 def test_check_of_the_cluster_prints_the_patch_that_ends_a_hold(api, tmp_path):

@@ -123,6 +123,7 @@ def _build_config(
         ),
         namespaces=tuple(dict.fromkeys(scope.namespace)),
         knative=scope.knative,
+        knative_config_maps=tuple(filter(None, scope.knative_config_maps.split(","))),
         cluster_scoped=scope.cluster_scoped,
         elect=process.leader_elect and not process.dev,
         lease_namespace=process.lease_namespace or os.environ.get("POD_NAMESPACE", ""),
@@ -137,12 +138,9 @@ def _build_config(
 def _check_rollouts(config: ManagerConfig) -> None:
     if not config.settings.controller.drives_revisions:
         return
-    if not (config.providers or config.knative):
-        raise CommandError.of(
-            "--write rollouts with --no-knative would write nothing",
-            "add --providers gateway_api, for aliases",
-        )
-    if config.knative and config.webhook is None and not config.options.dry_run:
+    if not config.knative:
+        raise CommandError.of("--write rollouts conflicts with --no-knative", "remove one of them")
+    if config.webhook is None and not config.options.dry_run:
         raise CommandError.of(
             "--write rollouts needs the webhooks, which hold back new revisions",
             "add --webhook-port 9443",

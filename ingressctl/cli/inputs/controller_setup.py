@@ -85,7 +85,7 @@ class ResolvedSetup(Record):
     @property
     def role(self) -> str:
         """The description of the cluster's controllers, such as "KServe alone"."""
-        has_rollouts = self.settings.controller.has_rollouts
+        has_rollouts = self.settings.controller.drives_revisions
         if self.settings.kserve_alone:
             return "KServe with ingressctl's rollouts" if has_rollouts else "KServe alone"
         if self.settings.beside_kserve:

@@ -36,7 +36,6 @@ from ingressctl.cli.output.console import Printer
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Snapshot
 from ingressctl.core.source.installation import InstalledController
-from ingressctl.core.source.permissions import KNATIVE
 from ingressctl.plan.installation import controllers, kserve_release, setup_detection
 from ingressctl.plan.installation.declared import DeclaredControllers
 from ingressctl.plan.installation.kserve_release import FoundRelease
@@ -44,7 +43,7 @@ from ingressctl.plan.installation.setup_detection import Evidence
 from ingressctl.reconcile.resources import rbac
 
 _PLATFORM_FIELDS = (
-    *("beside_kserve", "kserve_alone", "kserve_release", "lacks_aliases", "ignores_knative"),
+    *("beside_kserve", "kserve_alone", "kserve_release", "lacks_aliases"),
     *("compat", "has_second_hop", "has_gateway_sidecar", "ingress_classes", "provider"),
 )
 """The fields of `Settings` that can differ between the two sides."""
@@ -131,8 +130,6 @@ class Resolver(Record):
             elif setup_detection.steers_revisions(controller):
                 has_aliases = controller.providers and controller.compat != "kserve"
                 settings = replace(settings, lacks_aliases=not has_aliases)
-            if setup_detection.steers_revisions(controller):
-                settings = replace(settings, ignores_knative=KNATIVE not in controller.features)
             if not self._previews_network_layer(setup, controller):
                 settings = replace(settings, ingress_classes=controller.ingress_classes)
         if any(item.has_released_plans for item in platform.evidence):

@@ -39,6 +39,14 @@ class ScopeFlags:
         bool,
         typer.Option("--knative/--no-knative", help="Watch Knative objects."),
     ] = True
+    knative_config_maps: Annotated[
+        str,
+        typer.Option(
+            "--knative-config-maps",
+            metavar="NAME,...",
+            help="Watch only these of Knative's ConfigMaps, each by name [default: all].",
+        ),
+    ] = ""
     knative_ingress_class: ingress_classes.IngressClassFlag = field(default_factory=list)
     llm_services: Annotated[
         bool,

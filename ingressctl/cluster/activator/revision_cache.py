@@ -72,7 +72,7 @@ class _Index[T]:
                 del self.values[key]
             self._on_change(key)
 
-    def known(self, resource: Resource, namespace: str, label: str) -> tuple[Ref, ...]:
+    def known(self, resource: Resource, namespace: str, selector: str) -> tuple[Ref, ...]:
         """Return the objects in a namespace, or all of them."""
         return tuple(ref for ref in self._keys if namespace in ("", ref.namespace))
 

@@ -12,7 +12,7 @@ from ingressctl.api.formats import selectors
 from ingressctl.api.kserve import kserve_controller
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Kind, Raw, Ref, annotations_of, labels_of
-from ingressctl.cluster.cache.informers import Informer, InformerState
+from ingressctl.cluster.cache.informers import BY_NAME, Informer, InformerState
 from ingressctl.cluster.workqueue import Priority
 from ingressctl.core.kinds import DEPLOYMENT, SECRET, Resource
 from ingressctl.core.results.outcome import Finding
@@ -82,7 +82,7 @@ class ClusterCache:
         self._not_served: set[Kind] = set()
         """Kinds that were found not to be served. They stay absent during an API outage."""
         self._informers: dict[tuple[Kind, str], dict[Informer, InformerState]] = {}
-        """A kind has several informers in a namespace if it is watched by several labels."""
+        """A kind has several informers in a namespace if it is watched by several selectors."""
         self._served_versions: dict[Kind, frozenset[str]] = {}
         self._unreadable: set[Ref] = set()
         self._config = cache_filter.get_config_map_ref(settings)
@@ -268,12 +268,14 @@ class ClusterCache:
         groups = (self._informers.get((kind, namespace), ()) for namespace in (ref.namespace, ""))
         return max((informer.synced_version for group in groups for informer in group), default=0)
 
-    def known(self, resource: Resource, namespace: str, label: str = "") -> tuple[Ref, ...]:
+    def known(self, resource: Resource, namespace: str, selector: str = "") -> tuple[Ref, ...]:
         """Return the cached objects of a kind. An empty namespace or selector matches all."""
         refs = self.store.index.list_refs(resource.identity, namespace or None)
-        if label:
-            selector = selectors.parse(label)
-            refs = (ref for ref in refs if selector.selects(labels_of(self.store.get(ref) or {})))
+        if selector.startswith(BY_NAME):
+            refs = (ref for ref in refs if BY_NAME + ref.name == selector)
+        elif selector:
+            labels = selectors.parse(selector)
+            refs = (ref for ref in refs if labels.selects(labels_of(self.store.get(ref) or {})))
         return tuple(refs)
 
     def state(self, informer: Informer, state: InformerState, message: str) -> None:

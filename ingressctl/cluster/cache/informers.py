@@ -41,6 +41,9 @@ IDLE_TIMEOUT_SECONDS = 90.0
 DISCOVERY_RETRY_SECONDS = 10.0
 """Interval between checks for a kind that the server does not serve."""
 
+BY_NAME = "metadata.name="
+"""The prefix of a selector for one object, for which a permission with its name is enough."""
+
 
 class InformerHandler(Protocol):
     """The receiver of an informer's events."""
@@ -57,8 +60,8 @@ class InformerHandler(Protocol):
         """Handle an object that was deleted as of resourceVersion `version`."""
         ...
 
-    def known(self, resource: Resource, namespace: str, label: str) -> tuple[Ref, ...]:
-        """Return the cached objects of a kind. An empty namespace or label matches all."""
+    def known(self, resource: Resource, namespace: str, selector: str) -> tuple[Ref, ...]:
+        """Return the cached objects of a kind. An empty namespace or selector matches all."""
         ...
 
     def state(self, informer: Informer, state: InformerState, message: str) -> None:
@@ -81,7 +84,7 @@ class InformerTiming(Record):
 class Informer:
     """Lists and watches `resource` in `namespace`, or in all namespaces if it is empty.
 
-    If `label` is set, only objects that match this label selector are selected.
+    If set, `selector` is a label selector, or `BY_NAME` and a name.
     `is_server_healthy` is given only for a tenant's namespace, and allows its isolation.
     """
 
@@ -92,7 +95,7 @@ class Informer:
         namespace: str,
         handler: InformerHandler,
         timing: InformerTiming,
-        label: str = "",
+        selector: str = "",
         *,
         is_server_healthy: Callable[[], bool] | None = None,
     ) -> None:
@@ -102,10 +105,11 @@ class Informer:
         self._client = client
         self._handler = handler
         self._timing = timing
-        self._label = label
+        self._selector = selector
         self._is_server_healthy = is_server_healthy
         self._failing_since: float | None = None
-        self._selector_query = {"labelSelector": label} if label else {}
+        parameter = "fieldSelector" if selector.startswith(BY_NAME) else "labelSelector"
+        self._selector_query = {parameter: selector} if selector else {}
         self._backoff = Backoff(timing.first_retry, timing.max_retry)
         self.served_versions: frozenset[str] = frozenset()
         """The API versions of the group, without those that are known to lack the kind."""
@@ -156,7 +160,7 @@ class Informer:
         That is so if the kind is not served, or if it is empty and marked as incomplete.
         """
         if self.state in ("forbidden", "failing"):
-            return not self._handler.known(self.resource, self.namespace, self._label)
+            return not self._handler.known(self.resource, self.namespace, self._selector)
         return self.state in ("absent", "isolated")
 
     @property
@@ -219,7 +223,7 @@ class Informer:
             self._stream.version = self._list_version = version
             await asyncio.sleep(0)
         as_of = before if _is_rollback(before, self._stream.version) else self._stream.version
-        for ref in self._handler.known(self.resource, self.namespace, self._label):
+        for ref in self._handler.known(self.resource, self.namespace, self._selector):
             if ref not in listed:
                 self._handler.remove(ref, as_of)
         self._failing_since = None
@@ -270,7 +274,7 @@ class Informer:
             return
         # Report the gap first, so that no reconcile mistakes the eviction for a deletion.
         self._set_state("isolated", message)
-        for ref in self._handler.known(self.resource, self.namespace, self._label):
+        for ref in self._handler.known(self.resource, self.namespace, self._selector):
             self._handler.remove(ref, "")
 
     def _should_isolate(self, state: InformerState) -> bool:

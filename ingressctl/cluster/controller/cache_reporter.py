@@ -39,7 +39,9 @@ class CacheReporter(CacheObserver):
 
     def kind(self, resource: Resource, namespace: str, state: InformerState, message: str) -> None:
         """Log an informer's new state and update its metrics."""
-        self._states.setdefault(resource, {})[namespace] = state
+        states = self._states.setdefault(resource, {})
+        level = logging.INFO if namespace in states else logging.DEBUG  # the first list is routine
+        states[namespace] = state
         self._update_metrics(resource, namespace)
         keys = {"group": resource.group, "resource": resource.plural, "namespace": namespace}
         if state == "forbidden":
@@ -55,7 +57,7 @@ class CacheReporter(CacheObserver):
         elif state == "failing":
             LOG.warning("list failed; retrying", extra={"keys": {**keys, "error": message}})
         elif state == "live":
-            LOG.info("listed", extra={"keys": keys})
+            LOG.log(level, "listed", extra={"keys": keys})
         else:  # few clusters have every optional CRD, and a service that needs one reports that
             LOG.debug("resource not served", extra={"keys": keys})
 

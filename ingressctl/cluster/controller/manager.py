@@ -280,7 +280,7 @@ class _Manager:
     def _is_election_enabled(self) -> bool:
         return self._config.elect and not self._config.options.dry_run
 
-    def _create_informer(self, resource: Resource, namespace: str, label: str = "") -> Informer:
+    def _create_informer(self, resource: Resource, namespace: str, selector: str = "") -> Informer:
         """Create an informer, and register it with the cache."""
         cluster_cache = self._controller.cache
         is_shared = namespace in list_shared_namespaces(self._config, self._namespace)
@@ -290,7 +290,7 @@ class _Manager:
             namespace,
             cluster_cache,
             self._config.timing,
-            label,
+            selector,
             is_server_healthy=None if is_shared else cluster_cache.is_server_healthy,
         )
         cluster_cache.register(informer)

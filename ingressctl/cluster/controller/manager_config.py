@@ -7,7 +7,7 @@ import msgspec
 
 from ingressctl.api.records import Record, replace
 from ingressctl.api.refs import Kind, Ref
-from ingressctl.cluster.cache.informers import InformerTiming
+from ingressctl.cluster.cache.informers import BY_NAME, InformerTiming
 from ingressctl.cluster.controller.leader_election import LeaseTiming
 from ingressctl.cluster.controller.reconcile_loop import ControllerOptions
 from ingressctl.cluster.controller.route_publisher import RouteSink
@@ -84,6 +84,8 @@ class ManagerConfig(Record):
     options: ControllerOptions
     namespaces: tuple[str, ...] = ()
     knative: bool = True
+    knative_config_maps: tuple[str, ...] = ()
+    """If set, only these are watched in Knative's namespace, so a role may be limited to them."""
     cluster_scoped: bool = True
     elect: bool = True
     lease_namespace: str = ""
@@ -144,7 +146,7 @@ def build_options(config: ManagerConfig, namespace: str) -> ControllerOptions:
 
 
 def list_watches(config: ManagerConfig) -> Iterator[tuple[Resource, str, str]]:
-    """Return (resource, namespace, label selector) for each watch; "" matches all."""
+    """Return (resource, namespace, selector) for each watch; "" matches all."""
     features = rbac.select_features(
         providers=config.providers,
         write=config.settings.write,
@@ -161,6 +163,9 @@ def list_watches(config: ManagerConfig) -> Iterator[tuple[Resource, str, str]]:
             if scope == "everywhere":
                 by_label = rbac.list_watch_selectors(resource.identity, features)
                 selectors.setdefault((resource, namespace), by_label)
+            elif scope == "knative" and resource.identity == CONFIG_MAP:
+                by_name = tuple(BY_NAME + name for name in config.knative_config_maps)
+                selectors[resource, namespace] = by_name or ("",)
             else:
                 selectors[resource, namespace] = ("",)
     secrets = kinds.BY_IDENTITY[SECRET]
@@ -207,8 +212,8 @@ def build_admission_config(
         namespaces=config.namespaces,
         shared_namespaces=list_shared_namespaces(config, namespace),
         watches=[
-            (resource, scope)
-            for resource, scope, _ in list_watches(config)
+            (resource, scope, selector if selector.startswith(BY_NAME) else "")
+            for resource, scope, selector in list_watches(config)
             if resource in cached
             or resource.identity in listed
             or (resource.identity, scope) in config_maps

@@ -42,8 +42,8 @@ class AdmissionConfig(Record, kw_only=True):
     """The namespaces whose objects are reviewed; empty means all."""
     shared_namespaces: frozenset[str] = frozenset({""})
     """The watched namespaces that must be readable. The others are tenants'."""
-    watches: Sequence[tuple[Resource, str]]
-    """The resources to cache, each with its namespace."""
+    watches: Sequence[tuple[Resource, str, str]]
+    """The resources to cache, each with its namespace and selector."""
     timing: InformerTiming
 
 
@@ -129,7 +129,7 @@ class AdmissionService:
     async def _run_cache(self, client: RestClient) -> None:
         cache, never = self._cache, asyncio.Event()
         async with asyncio.TaskGroup() as group:
-            for resource, namespace in self._config.watches:
+            for resource, namespace, selector in self._config.watches:
                 is_shared = namespace in self._config.shared_namespaces
                 informer = Informer(
                     client,
@@ -137,6 +137,7 @@ class AdmissionService:
                     namespace,
                     cache,
                     self._config.timing,
+                    selector,
                     is_server_healthy=None if is_shared else cache.is_server_healthy,
                 )
                 cache.register(informer)

@@ -83,8 +83,6 @@ class Controller(Record, kw_only=True):
     """Whether the other program's webhooks also default and validate the services."""
     overrides_disabled_routing: bool = False
     """Whether the keys that disable routing address only the other program."""
-    has_rollouts: bool = False
-    """Whether ingressctl runs beside KServe's workloads with `rollouts` in its write list."""
     drives_revisions: bool = False
     """Whether rollout plans steer the revisions that KServe creates in Knative mode."""
     release: Release | None = None
@@ -95,7 +93,7 @@ class Controller(Record, kw_only=True):
     @property
     def completes_canaries(self) -> bool:
         """Whether ingressctl's webhook adds the fields that KServe's CRD requires of a canary."""
-        return self.shares_admission or self.has_rollouts
+        return self.shares_admission or self.drives_revisions
 
     def has(self, feature: Feature) -> bool:
         """Return whether the writer of a feature's part has that feature."""
@@ -170,9 +168,7 @@ _BY_SETUP: dict[Setup, Controller] = {
 
 
 @lru_cache(maxsize=32)
-def describe(
-    setup: Setup, kserve_release: str, *, has_rollouts: bool = False, ignores_knative: bool = False
-) -> Controller:
+def describe(setup: Setup, kserve_release: str, *, has_rollouts: bool = False) -> Controller:
     """Return the controller of a set-up with a version of KServe. Raises ValueError."""
     controller = _BY_SETUP[setup]
     is_kserve = {
@@ -182,8 +178,7 @@ def describe(
     release = releases.find(kserve_release)
     return replace(
         controller,
-        has_rollouts=has_rollouts and is_kserve["workloads"],
-        drives_revisions=has_rollouts and is_kserve["workloads"] and not ignores_knative,
+        drives_revisions=has_rollouts and is_kserve["workloads"],
         release=release if is_kserve["workloads"] else None,
         lacking=frozenset(feature for feature in release.lacking if is_kserve[feature.part]),
     )

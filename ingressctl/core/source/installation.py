@@ -33,6 +33,8 @@ class InstalledController(Record):
     namespaces: tuple[str, ...] = ()
     """The watched namespaces. Empty means all."""
     tls_namespaces: tuple[str, ...] = ()
+    knative_config_maps: tuple[str, ...] = ()
+    """The ConfigMaps that it watches in Knative's namespace. Empty means all."""
     reads_cluster_scoped: bool = True
     beside_kserve: bool = False
     kserve_release: str = ""

@@ -2,6 +2,7 @@
 
 from collections.abc import Iterable, Iterator
 
+from ingressctl.api.records import replace
 from ingressctl.core.settings import Settings
 from ingressctl.core.source.installation import Access, InstalledController
 from ingressctl.core.source.permissions import PolicyRule
@@ -16,11 +17,17 @@ def list_required(
     required = (
         access
         for role in roles
-        for rule in role.rules
+        for rule in _list_rules(role, controller)
         if controller.has_guard or rbac.BASELINE not in rule.names
         for access in _expand(rule, _list_namespaces(rule, role.scope, controller))
     )
     return tuple(dict.fromkeys((*required, *_list_self_signed(controller))))
+
+
+def _list_rules(role: rbac.Role, controller: InstalledController) -> Iterator[PolicyRule]:
+    for rule in role.rules:
+        is_by_name = (role.scope, rule.resource) == ("knative", "configmaps")
+        yield replace(rule, names=controller.knative_config_maps) if is_by_name else rule
 
 
 def _list_self_signed(controller: InstalledController) -> Iterator[Access]:

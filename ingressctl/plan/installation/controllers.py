@@ -22,6 +22,7 @@ SECRET_NAMESPACES = "ingressctl.dev/secret-namespaces"
 _OPERATIONAL_FLAGS = re.compile(
     r"log-|health-|metrics-|leader-|lease-|mass-change-|prometheus-|resync-|watch-|webhook-|workers"
     r"|xds-|gateway-access-log|gateway-response-metrics|gateway-max-replicas|mesh-proxy-"
+    r"|knative-config-maps"
 )
 """The flags that cannot change where a request goes."""
 
@@ -127,6 +128,7 @@ def parse(deployment: Raw) -> InstalledController:
         provider=flags.get("provider"),
         config_namespace=flags.get("config-namespace", ref.namespace),
         namespaces=flags.split("namespace"),
+        knative_config_maps=tuple(flags.split("knative-config-maps")),
         tls_namespaces=secret_namespaces,
         reads_cluster_scoped=not (flags.has("namespace") and flags.has("no-cluster-scoped")),
         beside_kserve=bool(flags.get("beside")),

@@ -207,7 +207,7 @@ KSERVE_ROLLOUTS = Role(
         *_allow_revision_upkeep(),
         permissions.allow_read(kinds.QUOTAS),
     ),
-    (ROLLOUTS, KNATIVE),
+    (ROLLOUTS,),
 )
 """The role for steering the revisions that KServe creates."""
 

@@ -6,7 +6,6 @@
 {{- /* A dry run must reject nothing, and a network layer for Knative has nothing to admit. */ -}}
 {{- $isNetworkLayer := and (eq (join " " .Values.controllers) "kingress") (not .Values.knativeServing.enabled) (eq (join " " .Values.write) "routes") -}}
 {{- if or .Values.dryRun $isNetworkLayer }}{{ $_ := set .Values.webhook "enabled" false }}{{ end -}}
-{{- if and .Values.beside (include "ingressctl.kserve.lacksKnative" .) }}{{ $_ := set .Values.knative "enabled" false }}{{ end -}}
 {{- if .Values.knativeServing.enabled }}{{ include "ingressctl.serving.applyDefaults" . }}{{ end -}}
 {{- if .Values.gateway.secondHop.enabled }}{{ include "ingressctl.gateway.applySecondHop" . }}{{ end -}}
 {{- if and .Values.gatewayResource.providers .Values.knative.ingressClasses }}{{ include "ingressctl.dropPreviousClasses" . }}{{ end -}}
@@ -101,10 +100,10 @@ helm.sh/chart: {{ printf "%s-%s" .root.Chart.Name .root.Chart.Version | replace 
 {{- if and .Values.providers (not (without .Values.write "rollouts")) }}true{{ end -}}
 {{- end -}}
 
-{{/* "true" if the release runs rollout plans on the revisions that KServe creates. */}}
-{{- define "ingressctl.steersRevisions" -}}
+{{/* "true" if the controller watches Knative. With rollouts it always does, so that no plan is ignored. */}}
+{{- define "ingressctl.watchesKnative" -}}
 {{- include "ingressctl.applyDefaults" . -}}
-{{- if and (has "rollouts" .Values.write) .Values.knative.enabled }}true{{ end -}}
+{{- if or .Values.knative.enabled (has "rollouts" .Values.write) }}true{{ end -}}
 {{- end -}}
 
 {{/* Space-separated list of the enabled features, as named in rights.yaml. */}}
@@ -116,7 +115,7 @@ helm.sh/chart: {{ printf "%s-%s" .root.Chart.Name .root.Chart.Version | replace 
 {{- range .Values.providers }}{{ $on = append $on (printf "provider:%s" .) }}{{ end -}}
 {{- if gt (len (without (uniq .Values.providers) "envoy")) 1 }}{{ $on = append $on "moves" }}{{ end -}}
 {{- if not .Values.dryRun }}{{ $on = append $on "writes" }}{{ end -}}
-{{- if .Values.knative.enabled }}{{ $on = append $on "knative" }}{{ end -}}
+{{- if include "ingressctl.watchesKnative" . }}{{ $on = append $on "knative" }}{{ end -}}
 {{- if .Values.knativeServing.enabled }}{{ $on = append $on "serving" }}{{ end -}}
 {{- if .Values.gateway.secondHop.enabled }}{{ $on = append $on "second-hop" }}{{ end -}}
 {{- if .Values.llmServices.enabled }}{{ $on = append $on "llm-services" }}{{ end -}}

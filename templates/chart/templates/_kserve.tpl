@@ -12,11 +12,22 @@
 {{- $found | default "kserve" -}}
 {{- end -}}
 
-{{/* "true" if Helm knows the cluster's APIs, since it sees KServe's, and Knative is not among them. */}}
-{{- define "ingressctl.kserve.lacksKnative" -}}
+{{/* "true" if Knative is installed. Helm knows the cluster's APIs only if it sees KServe's. */}}
+{{- define "ingressctl.kserve.hasKnative" -}}
+{{- include "ingressctl.applyDefaults" . -}}
 {{- $apis := .Capabilities.APIVersions -}}
-{{- $isAbsent := and ($apis.Has "serving.kserve.io/v1beta1") (not ($apis.Has "serving.knative.dev/v1")) -}}
-{{- if and $isAbsent (not .Values.knativeServing.enabled) (not .Values.knative.ingressClasses) }}true{{ end -}}
+{{- $isAbsent := and .Values.beside ($apis.Has "serving.kserve.io/v1beta1") (not ($apis.Has "serving.knative.dev/v1")) -}}
+{{- if and .Values.knative.enabled (or (not $isAbsent) .Values.knativeServing.enabled .Values.knative.ingressClasses) }}true{{ end -}}
+{{- end -}}
+
+{{/*
+The ConfigMaps that the controller watches by name, in case Knative is installed later. A Role needs
+Knative's namespace to exist, so a ClusterRole grants them, and no other ConfigMap.
+*/}}
+{{- define "ingressctl.kserve.awaitedConfigMaps" -}}
+{{- if and (include "ingressctl.watchesKnative" .) (not (include "ingressctl.kserve.hasKnative" .)) -}}
+config-autoscaler,config-contour,config-defaults,config-deployment,config-domain,config-features,config-gateway,config-gc,config-istio,config-kourier,config-logging,config-network,config-observability
+{{- end -}}
 {{- end -}}
 
 {{/*

@@ -144,11 +144,8 @@
 {{- if ne .Values.beside "kserve" -}}
 {{- fail "rollouts in the write list steers the revisions that KServe creates: set beside to kserve, or leave it out, since plans also run with workloads" -}}
 {{- end -}}
-{{- if and .Values.knative.enabled (not (or .Values.webhook.enabled .Values.dryRun)) -}}
+{{- if not (or .Values.webhook.enabled .Values.dryRun) -}}
 {{- fail "rollouts in the write list needs webhook.enabled to hold back new revisions" -}}
-{{- end -}}
-{{- if not (or .Values.knative.enabled .Values.providers) -}}
-{{- fail "without knative.enabled, this release would do nothing: set providers to [gateway_api], so that it writes aliases" -}}
 {{- end -}}
 {{- $isSupported := has (sortAlpha (uniq .Values.providers) | join ",") (list "" "gateway_api" "gateway_api,istio") -}}
 {{- if and (not $hasObjects) (or (not $isSupported) .Values.knativeServing.enabled) -}}

@@ -1,4 +1,4 @@
-"""Recognize and report a Knative-mode plan that an installed release leaves to KServe."""
+"""Recognize and report a Knative-mode plan that `release-rollouts` has suspended."""
 
 from ingressctl.api.kserve import rollouts
 from ingressctl.api.refs import Raw, Ref, uid_of
@@ -26,15 +26,4 @@ def report(ref: Ref) -> Finding:
         path=rollouts.PLAN_PATH,
         reason="release-rollouts has handed the traffic back to KServe",
         remedy="start or install the controller, and run helm upgrade to restore its webhooks",
-    )
-
-
-def report_unwatched(ref: Ref) -> Finding:
-    """Report that the plan does not run, because the controller has --no-knative."""
-    return Finding.of(
-        codes.ROLLOUT_PLAN_IGNORED,
-        ref,
-        path=rollouts.PLAN_PATH,
-        reason="the controller does not watch Knative, which was missing when it was installed",
-        remedy="run helm upgrade",
     )

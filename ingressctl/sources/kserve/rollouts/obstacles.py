@@ -7,7 +7,6 @@ from ingressctl.api.kserve.releases import Feature
 from ingressctl.api.kserve.rollouts import PLAN_PATH
 from ingressctl.api.refs import format_annotation_path
 from ingressctl.core.controllers import remedies
-from ingressctl.core.kinds import KNATIVE_SERVICE
 from ingressctl.core.results.outcome import Finding
 from ingressctl.finding_codes import codes
 from ingressctl.sources.kserve.common import release_gaps, released_plans
@@ -24,7 +23,6 @@ def check_controller(scope: ServiceScope) -> Finding | None:
     """Report a plan that the cluster's controllers can never run."""
     settings = scope.reader.settings
     can_split_revisions = "workloads" in settings.write or settings.controller.drives_revisions
-    lacks_knative = settings.has_only_rollouts and KNATIVE_SERVICE in settings.absent
     if scope.is_standard and settings.has_only_rollouts:
         reason = "in Standard mode the routes split the traffic, and KServe writes them"
         remedy = "let ingressctl take over the routes (--write routes,rollouts)"
@@ -34,8 +32,6 @@ def check_controller(scope: ServiceScope) -> Finding | None:
         names = release_gaps.name_releases(Feature.CANARY_FIELDS, scope.reader)
         reason = f"{names['release']} has no spec.canary"
         remedy = f"upgrade to {names['since']}, or replace its controller with ingressctl"
-    elif scope.mode == "Knative" and (lacks_knative or settings.ignores_knative):
-        return released_plans.report_unwatched(scope.service.ref)
     elif scope.mode == "Knative" and can_split_revisions:
         return None
     elif scope.mode == "Knative" and settings.has_released_plans:

@@ -10,7 +10,7 @@ metadata:
   annotations:
     ingressctl.dev/keeps-image-names: "true" # see ingressctl.modelImage
     ingressctl.dev/components: {{ include "ingressctl.components" . | quote }} # see ingressctl.check.removals
-    {{- if include "ingressctl.steersRevisions" . }}
+    {{- if has "rollouts" .Values.write }}
     ingressctl.dev/pins-routes: sized # without it, the webhook of 0.12.0 warns of the upgrade
     {{- end }}
     {{- with include "ingressctl.gateway.listedNamespaces" . }}
@@ -71,7 +71,10 @@ spec:
         {{- if .Values.templateProviders }}
         - --templates=/etc/ingressctl/providers
         {{- end }}
-        - --{{ if not .Values.knative.enabled }}no-{{ end }}knative
+        - --{{ if not (include "ingressctl.watchesKnative" .) }}no-{{ end }}knative
+        {{- with include "ingressctl.kserve.awaitedConfigMaps" . }}
+        - --knative-config-maps={{ . }}
+        {{- end }}
         {{- with .Values.knative.ingressClasses }}
         - --knative-ingress-class={{ join "," . }}
         {{- end }}

@@ -24,7 +24,7 @@ rules:
 {{- $read := list "get" "list" "watch" }}
 {{- $configMaps := dict "apiGroups" (list "") "resources" (list "configmaps") "verbs" $read }}
 {{- $shared := dict "" $reader.clusterScoped .Release.Namespace (list (dict "apiGroups" (list "apps") "resources" (list "deployments") "verbs" $read)) }}
-{{- range list (include "ingressctl.configNamespace" .) (.Values.knative.enabled | ternary "knative-serving" "") | compact | uniq }}
+{{- range list (include "ingressctl.configNamespace" .) (and (include "ingressctl.kserve.hasKnative" .) "knative-serving") | compact | uniq }}
 {{- $_ := set $shared . (append (get $shared . | default list) $configMaps) }}
 {{- end }}
 {{- range $namespace, $rules := $shared }}

@@ -2,10 +2,11 @@
 {{- $root := . }}
 {{- $on := splitList " " (include "ingressctl.features" .) }}
 {{- $secrets := include "ingressctl.gateway.tlsNamespaces" . }}
+{{- $awaited := include "ingressctl.kserve.awaitedConfigMaps" . | splitList "," | compact }}
 {{- $places := dict
   "everywhere" (.Values.namespaces | default (list ""))
   "config" (list (include "ingressctl.configNamespace" .))
-  "knative" (list "knative-serving")
+  "knative" (list (empty $awaited | ternary "knative-serving" ""))
   "tls" (eq $secrets "*" | ternary (list "") (splitList " " $secrets | compact))
   "activator" (list .Release.Namespace)
   "gateway" (list .Release.Namespace)
@@ -17,6 +18,9 @@
 {{- $everywhere := and (eq $role.place "everywhere") (empty $root.Values.namespaces) }}
 {{- $scopes := $everywhere | ternary (list true false) (list true) }}
 {{- $rules := include "ingressctl.rules" (dict "on" $on "role" $role "scopes" $scopes) | trim }}
+{{- if and $awaited (eq $role.place "knative") }}
+{{- $rules = merge (dict "resourceNames" $awaited) (fromYamlArray $rules | first) | list | toYaml }}
+{{- end }}
 {{- range $namespace := get $places $role.place }}
 {{- if $rules }}
 {{ include "ingressctl.role" (dict "root" $root "name" $name "namespace" $namespace "rules" $rules) }}

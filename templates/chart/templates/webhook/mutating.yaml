@@ -1,20 +1,20 @@
 {{- $isEnabled := include "ingressctl.webhook.enabled" . }}
 {{- $isBeside := eq .Values.beside "kserve" }}
-{{- $holdsTraffic := and $isBeside .Values.knative.enabled }}
+{{- $holdsTraffic := and $isBeside (include "ingressctl.watchesKnative" .) }}
 {{- $holdsHosts := and (include "ingressctl.gatewayResource.has" (list . "istio")) (not .Values.gatewayResource.hosts) .Values.massChangeGuard.enabled }}
 {{- if $isEnabled }}
 apiVersion: admissionregistration.k8s.io/v1
 kind: MutatingWebhookConfiguration
 metadata:
   {{- $metadata := include "ingressctl.webhook.metadata" . | fromYaml }}
-  {{- if include "ingressctl.steersRevisions" . }}
+  {{- if has "rollouts" .Values.write }}
   {{- /* While this is set, release-rollouts leaves the pins alone. */}}
   {{- $metadata = merge $metadata (dict "annotations" (dict "ingressctl.dev/pins-routes" "sized")) }}
   {{- end }}
   {{- toYaml $metadata | nindent 2 }}
 webhooks:
 {{- include "ingressctl.webhook.resources" (dict "root" . "path" "/mutate") }}
-{{- if include "ingressctl.steersRevisions" . }}
+{{- if has "rollouts" .Values.write }}
 {{ include "ingressctl.webhook.plans" (dict "root" . "name" "rollouts" "path" "/mutate-rollouts" "required" true) }}
 {{ include "ingressctl.webhook.pins" (dict "root" . "name" "redundant-pins" "isRedundant" true) }}
 {{- end }}

@@ -3,7 +3,7 @@ Keep the traffic of the Routes whose pin holds an unaccepted revision back. This
 outlives an uninstall, a rollback and the deletion of the other webhooks, until release-rollouts
 deletes it.
 */}}
-{{- if and (include "ingressctl.webhook.enabled" .) (include "ingressctl.steersRevisions" .) }}
+{{- if and (include "ingressctl.webhook.enabled" .) (has "rollouts" .Values.write) }}
 {{- $metadata := dict "name" (include "ingressctl.webhook.routePins" .) "annotations" (dict "helm.sh/resource-policy" "keep" "argocd.argoproj.io/sync-options" "Prune=false") }}
 {{- $_ := set $metadata "labels" (dict "app.kubernetes.io/component" "route-pins") }}
 {{- with .Values.selector }}

@@ -5,7 +5,7 @@ metadata:
   {{- include "ingressctl.webhook.metadata" . | nindent 2 }}
 webhooks:
 {{- include "ingressctl.webhook.resources" (dict "root" . "path" "/validate") }}
-{{- if include "ingressctl.steersRevisions" . }}
+{{- if has "rollouts" .Values.write }}
 {{ include "ingressctl.webhook.plans" (dict "root" . "name" "rollouts" "path" "/validate-rollouts" "required" true) }}
 # Helm runs no hook of this chart in a rollback, so this warns of the services that stay held.
 {{ include "ingressctl.webhook.entry" (dict "root" . "name" "rollout-controller" "path" "/validate-rollouts" "optional" true "namespaces" (list .Release.Namespace)) }}

@@ -53,7 +53,7 @@ class Recorder:
         assert int(version)
         self.objects.pop(ref, None)
 
-    def known(self, resource: Resource, namespace: str, label: str) -> tuple[Ref, ...]:
+    def known(self, resource: Resource, namespace: str, selector: str) -> tuple[Ref, ...]:
         return tuple(ref for ref in self.objects if namespace in ("", ref.namespace))
 
     def state(self, informer: Informer, state: InformerState, message: str) -> None:

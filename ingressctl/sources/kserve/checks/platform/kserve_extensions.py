@@ -82,21 +82,15 @@ def _check_annotations(
         if known and known.access == "credentials":
             yield Finding.of(codes.AUTHENTICATION_NEEDS_INGRESSCTL, ref, path=path, annotation=key)
         elif key == PLAN_ANNOTATION and is_steerable:
-            yield from _check_plan(ref, path, context)
+            if context.settings.has_released_plans:
+                yield released_plans.report(ref)
+            elif not context.settings.controller.drives_revisions:
+                yield _report_ignored(ref, path, key, setup="rollouts")
         elif key == keys.SPLIT_IN_CLUSTER:
             if not context.settings.of_alias_writer:
                 yield _report_ignored(ref, path, key, setup="rollouts")
         elif key != keys.IGNORE:  # the CLI reads that one
             yield _report_ignored(ref, path, key)
-
-
-def _check_plan(ref: Ref, path: str, context: KServeContext) -> Iterator[Finding]:
-    if context.settings.has_released_plans:
-        yield released_plans.report(ref)
-    elif context.settings.ignores_knative:
-        yield released_plans.report_unwatched(ref)
-    elif not context.settings.controller.drives_revisions:
-        yield _report_ignored(ref, path, PLAN_ANNOTATION, setup="rollouts")
 
 
 def _report_ignored(ref: Ref, path: str, setting: str, setup: str = "beside") -> Finding:

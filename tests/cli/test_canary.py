@@ -36,6 +36,8 @@ spec:
   containers: [{name: kserve-container, image: sklearn}]
 """
 ISTIO = ("--provider", "istio", "--assume", "ready")
+ONE_EDIT = ("--setup", "ingressctl")
+"""A set-up in which a Standard-mode promotion takes one edit."""
 
 
 def with_weights(blue, green):
@@ -81,7 +83,7 @@ EDITS = [
 @pytest.mark.parametrize(("before", "words", "after"), EDITS, ids=[row[1] for row in EDITS])
 def test_an_edit_changes_only_the_necessary_lines(path, before, words, after):
     path.write_text(before)
-    done = canary(path, words)
+    done = canary(path, words, *(ONE_EDIT if words == "promote blue" else ()))
     assert done.code == 0, done.err
     assert path.read_text() == after
 
@@ -166,7 +168,7 @@ def test_abort_does_not_claim_success_while_paused(path):
 )
 def test_the_file_format_is_preserved(path, wrap):
     path.write_bytes(wrap(STANDARD).encode())
-    assert canary(path, "promote blue -n demo").code == 0
+    assert canary(path, "promote blue -n demo", *ONE_EDIT).code == 0
     assert path.read_bytes() == wrap(PROMOTED).encode()
 
 
@@ -292,7 +294,7 @@ def test_a_canary_can_switch_between_storage_uri_and_storage(path):
     path.write_text(BY_PATH)
     for name, field in (("blue", "storage"), ("green", "storageUri")):
         assert canary(path, f"set {name}=30").code == 0
-        assert canary(path, f"promote {name}").code == 0
+        assert canary(path, f"promote {name}", *ONE_EDIT).code == 0
         model = yaml.safe_load(path.read_text())["spec"]["predictor"]["model"]
         assert model.keys() == {"modelFormat", field}
 
@@ -325,24 +327,20 @@ def test_a_promotion_beside_kserve_takes_one_edit(path):
     assert path.read_text() == PROMOTED
 
 
-def test_a_promotion_on_kserve_alone_takes_three_edits(path):
-    assert "copies the model" in canary(path, "promote blue --setup kserve").err
+@pytest.mark.parametrize("flags", ["--setup kserve", "--setup rollouts", "--provider istio", ""])
+def test_a_promotion_takes_three_edits_if_kserve_may_be_alone(path, flags):
+    assert "copies the model" in canary(path, f"promote blue {flags}").err
     assert path.read_text() == STANDARD.replace("iris/1", "iris/2")
     assert "has the same model as blue" in canary(path, "abort blue --dry-run").err
-    assert "gives the canary 0%" in canary(path, "promote blue --setup kserve").err
+    assert "gives the canary 0%" in canary(path, f"promote blue {flags}").err
     assert "trafficPercent: 0" in path.read_text()
-    assert "promoted blue" in canary(path, "promote blue --setup kserve").out
+    assert "promoted blue" in canary(path, f"promote blue {flags}").out
     assert path.read_text() == PROMOTED
-
-
-@pytest.mark.parametrize("flags", ["", "--setup ingressctl"])
-def test_a_promotion_mentions_the_edits_if_the_setup_is_unknown(path, flags):
-    assert ("several edits" in canary(path, f"promote blue {flags}").err) == (not flags)
 
 
 def test_a_promotion_does_not_copy_the_container_name(path):
     path.write_text(STANDARD.replace('name: ""', "name: blue", 1))
-    assert canary(path, "promote blue").code == 0
+    assert canary(path, "promote blue", *ONE_EDIT).code == 0
     assert path.read_text() == PROMOTED
 
 
@@ -366,8 +364,3 @@ def test_promote_leaves_a_manifest_alone_if_its_model_was_rolled_back(path):
     path.write_text(text)
     done = canary(path, "promote")
     assert (done.code, path.read_text(), "skip: REASON" in done.err) == (2, text, True)
-
-
-def test_promote_needs_no_handover_once_the_predictor_has_the_model(path):
-    path.write_text(STANDARD.replace("gs://iris/1", "gs://iris/2"))
-    assert "warning" not in canary(path, "promote blue", *ISTIO).err

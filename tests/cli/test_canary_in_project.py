@@ -57,6 +57,23 @@ def test_the_release_and_the_settings_come_from_the_project(project):
     assert "churn-shop.shop.test" in done.out
 
 
+@pytest.mark.parametrize(
+    ("values", "edits"),
+    [(None, 3), ({"write": ["rollouts"]}, 3), ({"write": ["routes"]}, 1)],
+    ids=["kserve", "rollouts", "beside"],
+)
+def test_a_promotion_takes_the_edits_that_the_installed_controllers_need(project, values, edits):
+    if values:
+        release = yaml.safe_load(RELEASE.replace("kserve-resources", "ingressctl"))
+        release["metadata"]["name"], release["spec"]["values"] = "ingressctl", values
+        (project / "infra" / "ingressctl.yaml").write_text(yaml.safe_dump(release))
+    for _ in range(edits):
+        assert "canary:" in (project / "apps" / "churn.yaml").read_text()
+        done = run("canary", "churn", "promote", *MANIFEST)
+        assert done.code == 0, done.err
+    assert "canary:" not in (project / "apps" / "churn.yaml").read_text()
+
+
 def test_a_mistake_in_another_file_blocks_no_abort(project):
     (project / "infra" / "broken.yaml").write_text("apiVersion: v1\nkind: Service\nspec: [")
     done = run("canary", "churn", "abort", *MANIFEST)

@@ -31,4 +31,4 @@ def test_abort_set_and_promote(bed):
     assert "get and patch inferenceservices" in denied.err
     assert change("abort", "blue") == ("gs://iris/1", [0, 10])
     assert change("set", "blue=40") == ("gs://iris/1", [40, 10])
-    assert change("promote", "blue") == ("gs://iris/2", [10])
+    assert change("promote", "blue", "--setup=beside") == ("gs://iris/2", [10])

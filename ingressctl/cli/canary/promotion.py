@@ -1,4 +1,4 @@
-"""Promote a Standard-mode canary in several edits, where KServe runs alone.
+"""Promote a Standard-mode canary in several edits, unless a controller moves its traffic first.
 
 KServe deletes a canary as soon as the spec drops it. After a single edit, the old model would
 therefore get the canary's share until the predictor's new pods are ready.
@@ -48,8 +48,8 @@ def select_file_edit(
         step = changes.compute(target.obj, target, staged)
         if step.obj != target.obj:
             printer.warn(
-                f"KServe deletes a canary at once, so a promotion takes several edits. {action} "
-                f"Deploy it, run {wait}, and then run promote again."
+                f"KServe alone deletes a canary at once, so a promotion takes several edits. "
+                f"{action} Deploy it, run {wait}, and then run promote again."
             )
             return staged, step
     printer.warn("This is the last edit. Deploy it only after the earlier ones have rolled out.")

@@ -61,9 +61,8 @@ def _plan_promotion(
     if request.stage != "remove":
         return _prepare_promotion(obj, service, name, request)
     edit = _promote(obj, service, name)
-    if _may_have_traffic(service, name, reader):
-        is_copied = edit.obj["spec"]["predictor"] == obj["spec"].get("predictor")
-        return _check_handover(edit, name, reader, is_copied=is_copied)
+    if _may_have_traffic(service, name, reader) and not _moves_traffic_first(reader):
+        return replace(edit, staged_canary=name)
     return edit
 
 
@@ -133,21 +132,16 @@ def _name_stable_model(
     return replace(edit, warnings=tuple(warnings), returns_to=returns_to)
 
 
-def _check_handover(edit: Edit, name: str, reader: Reader, *, is_copied: bool) -> Edit:
-    """Ask for a promotion in stages if the controller would delete the canary at once."""
+def _moves_traffic_first(reader: Reader) -> bool:
+    """Return whether a controller is known to keep a removed canary until its traffic has left.
+
+    The default set-up does not say who runs the workloads, so KServe may be alone.
+    """
     if held_handover.is_enabled(reader):
-        return edit
-    hands_over = reader.settings.controller.workloads.hands_over_traffic
-    if not (hands_over and reader.is_enabled(Switch.GRACEFUL_PROMOTION)):
-        return replace(edit, staged_canary=name)
-    if is_copied or "workloads" in reader.settings.write:
-        return edit
-    warning = (
-        f"if KServe runs alone, the old model gets the share of {name} until the new pods "
-        "are ready; with --setup kserve, promote takes several edits: copy the model, "
-        "and remove the canary after that has rolled out; --against cluster detects the set-up"
-    )
-    return replace(edit, warnings=(*edit.warnings, warning))
+        return True
+    settings = reader.settings
+    hands_over = settings.controller.workloads.hands_over_traffic and "workloads" in settings.write
+    return hands_over and reader.is_enabled(Switch.GRACEFUL_PROMOTION)
 
 
 def _may_have_traffic(service: InferenceService, name: str, reader: Reader) -> bool:

@@ -5,7 +5,7 @@ import pytest
 from ingressctl.api.refs import annotations_of, owner_of
 from ingressctl.cluster.rollouts import release_aliases
 from ingressctl.core.routing.alias_service import MOVED_AT, RELEASED
-from tests.apiserver import builders
+from tests.apiserver import backups, builders
 from tests.controller.pinned_objects import Cluster
 
 pytestmark = pytest.mark.asyncio
@@ -20,12 +20,14 @@ def cluster(server, kubeconfig, monkeypatch):
     return Cluster(server, kubeconfig)
 
 
-def put_alias(server, target, annotations=(), *, is_owned=True):
+def put_alias(server, target, annotations=(), *, is_owned=True, labels=(), manager="kubectl"):
     owners = [owner_of(server.get("InferenceService", "iris")).reference()] if is_owned else []
     metadata = {"name": "iris-incluster", "namespace": "team-a", "ownerReferences": owners}
     metadata["annotations"] = dict(annotations)
+    metadata["labels"] = dict(labels)
     spec = {"type": "ExternalName", "externalName": target}
-    server.put({"apiVersion": "v1", "kind": "Service", "metadata": metadata, "spec": spec})
+    alias = {"apiVersion": "v1", "kind": "Service", "metadata": metadata, "spec": spec}
+    server.put(alias, manager=manager)
 
 
 def is_marked(server):
@@ -57,3 +59,36 @@ async def test_the_hook_after_the_uninstall_removes_the_mark(cluster):
     put_alias(cluster.server, PREDICTOR, {RELEASED: "true"})
     assert (await cluster.run("release-rollouts")).code == 0
     assert not is_marked(cluster.server)
+
+
+async def test_a_restored_alias_is_moved_before_it_has_an_owner_again(cluster):
+    restored = {"labels": backups.LABELS, "manager": "ingressctl-inferenceservice"}
+    put_alias(cluster.server, GATEWAY, is_owned=False, **restored)
+    assert (await cluster.run("release-rollouts", "--only-aliases")).code == 2
+    assert is_marked(cluster.server)
+
+
+@pytest.mark.parametrize(("target", "code"), [(GATEWAY, 2), (PREDICTOR, 0)])
+async def test_an_alias_that_the_controller_no_longer_knows_keeps_the_gateway(
+    cluster, target, code
+):
+    put_alias(cluster.server, target, is_owned=False, labels=backups.LABELS)
+    done = await cluster.run("release-rollouts", "--only-aliases")
+    assert (done.code, "delete it" in done.err) == (code, bool(code))
+    assert not is_marked(cluster.server)
+
+
+@pytest.mark.parametrize("plural", ["services", "inferenceservices"])
+async def test_a_denied_list_stops_the_uninstall_and_moves_nothing(cluster, plural):
+    put_alias(cluster.server, GATEWAY)
+    cluster.server.forbidden.add(("list", plural))
+    done = await cluster.run("release-rollouts", "--only-aliases")
+    assert (done.code, f"{plural} is forbidden" in done.err) == (2, True)
+    assert not is_marked(cluster.server)
+
+
+async def test_a_mark_that_cannot_be_removed_is_reported(cluster):
+    put_alias(cluster.server, PREDICTOR, {RELEASED: "true"})
+    cluster.server.forbidden.add(("patch", "services"))
+    done = await cluster.run("release-rollouts")
+    assert (done.code, RELEASED in done.err) == (2, True)

@@ -128,8 +128,8 @@ async def _release_plans(
     if flags.only_pods:
         await _restore_pods(client, flags, selector, kept, printer)
         return []
-    await release_aliases.unmark_all(client, flags.namespace, selector)
-    releases = await release_hook.release_all(client, flags.namespace, selector, kept)
+    releases = await release_aliases.unmark_all(client, flags.namespace, selector)
+    releases += await release_hook.release_all(client, flags.namespace, selector, kept)
     if flags.outage:
         releases += await release_canaries.release_all(client, flags.namespace, selector)
     _report(releases, printer)

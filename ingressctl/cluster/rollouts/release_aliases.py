@@ -8,30 +8,38 @@ import asyncio
 import time
 from collections.abc import Collection
 
+from ingressctl.api import backups
 from ingressctl.api.formats.mappings import get_text
 from ingressctl.api.formats.selectors import Selector
 from ingressctl.api.kserve import inferenceservices
 from ingressctl.api.kserve.derived_names import ALIAS_SUFFIX, APP_PREFIX
 from ingressctl.api.records import Record
-from ingressctl.api.refs import Raw, Ref, annotations_of, labels_of, ref_of
+from ingressctl.api.refs import Raw, Ref, annotations_of, controller_of, is_alias, labels_of, ref_of
 from ingressctl.cluster.client.api_errors import FORBIDDEN, ApiStatusError
 from ingressctl.cluster.client.rest import RestClient
 from ingressctl.cluster.rollouts.release_hook import Release
 from ingressctl.cluster.rollouts.release_requests import list_objects, merge
 from ingressctl.core.kinds import SERVICE
 from ingressctl.core.route_format import parse_service
-from ingressctl.core.routing.alias_service import MOVED_AT, RELEASED
+from ingressctl.core.routing.alias_service import MOVED_AT, RELEASED, is_own
 
 POLL_SECONDS = 5.0
 TIMEOUT_SECONDS = 270.0
 """Enough for DNS caches and for the callers' new pods, and less than Helm's timeout."""
-_UNMOVED = "its callers may still use the gateway; check that the controller is running"
+_UNMOVED = (
+    "its callers may still use the gateway; check that the controller is running and logs no "
+    "denied list, and that the service is not paused"
+)
+_ORPHANED = (
+    "a restore has dropped its owner and its field managers, so the controller cannot move it; "
+    "delete it, and the controller creates it again"
+)
 
 
 class _Alias(Record):
     obj: Raw
-    has_moved: bool
-    """Whether it leads to the predictor's pods, and its callers' connections have followed."""
+    problem: str
+    """Why its callers may still use the gateway, or ""."""
 
 
 async def release_all(
@@ -41,23 +49,41 @@ async def release_all(
     deadline = time.monotonic() + TIMEOUT_SECONDS
     while True:
         aliases = await _list_aliases(client, namespaces, selector)
-        await _mark(client, aliases, "true")
-        if all(alias.has_moved for alias in aliases) or time.monotonic() >= deadline:
-            break
+        # The uninstall must fail then, so the other aliases keep their split.
+        if orphans := [alias for alias in aliases if alias.problem == _ORPHANED]:
+            return list(map(_to_release, orphans))
+        for alias in aliases:
+            await _mark(client, alias, "true")
+        if not any(alias.problem for alias in aliases) or time.monotonic() >= deadline:
+            return list(map(_to_release, aliases))
         await asyncio.sleep(POLL_SECONDS)
-    return [
-        Release(ref_of(alias.obj), "" if alias.has_moved else _UNMOVED, not alias.has_moved)
-        for alias in aliases
-    ]
 
 
-async def unmark_all(client: RestClient, namespaces: Collection[str], selector: Selector) -> None:
-    """Let a later installation use the aliases again. Raises ApiStatusError or TransportError."""
+async def unmark_all(
+    client: RestClient, namespaces: Collection[str], selector: Selector
+) -> list[Release]:
+    """Let a later installation use the aliases again, and return those for which that failed.
+
+    Raises ApiStatusError or TransportError.
+    """
     try:
-        await _mark(client, await _list_aliases(client, namespaces, selector), None)
+        aliases = await _list_aliases(client, namespaces, selector)
     except ApiStatusError as error:
-        if error.status != FORBIDDEN:  # a release without aliases may not list Services
+        if error.status != FORBIDDEN:
             raise
+        return []  # a release without aliases may not list Services
+    failures = []
+    for alias in aliases:
+        try:
+            await _mark(client, alias, None)
+        except ApiStatusError as error:
+            problem = f"it splits no calls while it has the annotation {RELEASED}: {error.message}"
+            failures.append(Release(ref_of(alias.obj), problem, True))
+    return failures
+
+
+def _to_release(alias: _Alias) -> Release:
+    return Release(ref_of(alias.obj), alias.problem, bool(alias.problem))
 
 
 async def _list_aliases(
@@ -69,17 +95,20 @@ async def _list_aliases(
     aliases = []
     for service in filter(None, map(inferenceservices.parse_lenient, selected)):
         alias = stored.get(Ref(*SERVICE, service.namespace, f"{service.name}{ALIAS_SUFFIX}"))
-        if alias is None or not service.owner.controls(alias):
+        if alias is None or not is_alias(alias):
             continue
         # For headless pods, the target is a further Service with the predictor's selector.
         target = parse_service(get_text(alias, "spec", "externalName"), "")
         app = get_text(stored.get(target), "spec", "selector", "app").removeprefix(APP_PREFIX)
         has_arrived = service.object_name("predictor") in (target.name, app)
-        aliases.append(_Alias(alias, has_arrived and MOVED_AT not in annotations_of(alias)))
+        if is_own(alias, service.owner):
+            has_moved = has_arrived and MOVED_AT not in annotations_of(alias)
+            aliases.append(_Alias(alias, "" if has_moved else _UNMOVED))
+        elif backups.get_restore_name(alias) and not (controller_of(alias) or has_arrived):
+            aliases.append(_Alias(alias, _ORPHANED))
     return aliases
 
 
-async def _mark(client: RestClient, aliases: list[_Alias], value: str | None) -> None:
-    for alias in aliases:
-        if annotations_of(alias.obj).get(RELEASED) != value:
-            await merge(client, alias.obj, {"metadata": {"annotations": {RELEASED: value}}})
+async def _mark(client: RestClient, alias: _Alias, value: str | None) -> None:
+    if annotations_of(alias.obj).get(RELEASED) != value:
+        await merge(client, alias.obj, {"metadata": {"annotations": {RELEASED: value}}})

@@ -6,7 +6,8 @@ from typing import Any
 from ingressctl.api import service_hosts
 from ingressctl.api.formats.mappings import get_text, omit_keys
 from ingressctl.api.kserve.derived_names import ALIAS_SUFFIX, CLUSTER_IP_SUFFIX
-from ingressctl.api.refs import Raw, Ref, annotations_of, is_alias, ref_of
+from ingressctl.api.refs import Owner, Raw, Ref, annotations_of, is_alias, ref_of
+from ingressctl.core.drift import managed_fields
 from ingressctl.core.kinds import SERVICE
 from ingressctl.core.model import Route
 from ingressctl.core.snapshot import Kind
@@ -51,6 +52,13 @@ def omit_records(obj: Raw) -> Raw:
         **obj,
         "metadata": {**metadata, **({"annotations": annotations} if annotations else {})},
     }
+
+
+def is_own(obj: Raw, owner: Owner) -> bool:
+    """Return whether an object is a service's, even if a restore has dropped its owner."""
+    if obj["metadata"].get("ownerReferences"):
+        return owner.controls(obj)
+    return managed_fields.has_manager(obj, managed_fields.get_manager_name(owner.ref.kind))
 
 
 def is_dedicated(route: Route) -> bool:

@@ -6,20 +6,20 @@ import shutil
 import pytest
 
 from ingressctl.api.annotations.keys import SPLIT_IN_CLUSTER
-from ingressctl.api.kserve import held_canaries
+from ingressctl.api.kserve import held_canaries, inferencegraphs
 from ingressctl.api.kserve.inferenceservices import TAG_ANNOTATION
 from ingressctl.api.refs import Ref, annotations_of, ref_of
-from ingressctl.core.kinds import GATEWAY, HTTP_ROUTE
+from ingressctl.core.kinds import DEPLOYMENT, GATEWAY, HTTP_ROUTE
 from ingressctl.core.routing import alias_service
 from ingressctl.plan.installation import setup_detection
 from ingressctl.reconcile.diff import equality
 from tests import tiers
 from tests.cli import cli_runner
 from tests.predictions import releases
-from tests.simulator import installations
+from tests.simulator import installations, unreadable
 from tests.simulator.kserve import aliases
 from tests.simulator.kserve.aliases import ALIAS, ALIAS_HOST, ROUTE, AliasCluster, service
-from tests.simulator.tagged_callers import NAMESPACE, host, measure
+from tests.simulator.tagged_callers import NAMESPACE, at, graph, host, measure
 
 pytestmark = pytest.mark.skipif(not shutil.which("helm"), reason="helm is not on the PATH")
 
@@ -120,8 +120,11 @@ def test_kserves_routes_are_left_alone_even_if_the_service_becomes_private(clust
     assert measure(cluster, "", host("m")) == {"v1": 100}
 
 
-def test_an_uninstall_leaves_the_alias_at_the_predictor_whatever_the_shares(cluster):
+@pytest.mark.parametrize("is_restored", [False, True])
+def test_an_uninstall_leaves_the_alias_at_the_predictor_whatever_the_shares(cluster, is_restored):
     cluster.deploy(service(), service("v1", "v2", 80))
+    if is_restored:
+        unreadable.restore(cluster, NAMESPACE, last="InferenceService")
     cluster.mark_released()
     for _ in range(150):
         cluster.run(1)
@@ -130,6 +133,27 @@ def test_an_uninstall_leaves_the_alias_at_the_predictor_whatever_the_shares(clus
     assert alias["spec"]["externalName"] == f"m-predictor.{NAMESPACE}.svc.cluster.local"
     assert alias_service.MOVED_AT not in annotations_of(alias)
     assert ROUTE not in cluster.api.objects
+
+
+@pytest.mark.parametrize("kind", [inferencegraphs.KIND, DEPLOYMENT])
+def test_an_uninstall_waits_while_a_denied_list_may_hide_a_caller(cluster, kind):
+    caller = graph(at(ALIAS.name))
+    cluster.deploy(service(), service("v1", "v2", 30))
+    cluster.apply(caller)
+    cluster.settle()
+    cluster.crash()
+    cluster.deny_list(kind)
+    cluster.start()
+    cluster.mark_released()
+    for _ in range(40):
+        cluster.run(5)
+        assert "failed" not in measure(cluster, "")
+    assert alias_service.MOVED_AT in annotations_of(cluster.api.objects[ALIAS])
+
+    cluster.allow_lists()
+    cluster.run(150)
+    assert alias_service.MOVED_AT not in annotations_of(cluster.api.objects[ALIAS])
+    assert "kubectl.kubernetes.io/restartedAt" in annotations_of(cluster.get(caller))
 
 
 def test_wait_ends_after_a_promotion_although_the_server_adds_a_weight(cluster, tmp_path):

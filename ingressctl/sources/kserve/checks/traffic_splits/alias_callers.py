@@ -22,6 +22,7 @@ from ingressctl.core.kinds import (
     POD,
 )
 from ingressctl.core.results.outcome import Finding
+from ingressctl.core.routing import alias_service
 from ingressctl.core.snapshot import Reader
 from ingressctl.finding_codes import codes
 from ingressctl.sources.kserve.checks.context import KServeContext
@@ -66,7 +67,7 @@ def is_created(service: InferenceService, context: KServeContext) -> bool:
     found, stored = backends.identify(ref, context.reader), context.reader.get(ref)
     if found and found.owner != service.ref:  # another object has that name
         return True
-    if stored is not None and not stored_alias.is_own(stored, service):
+    if stored is not None and not alias_service.is_own(stored, service.owner):
         return True
     if not _has_writer(context):
         return False

@@ -16,6 +16,7 @@ from datetime import datetime, timedelta
 from ingressctl.api.calls import Call, list_calls
 from ingressctl.api.formats.mappings import get_mapping, get_text
 from ingressctl.api.formats.timestamps import format_timestamp, parse_timestamp
+from ingressctl.api.kinds import INFERENCE_GRAPH
 from ingressctl.api.kserve.derived_names import APP_PREFIX
 from ingressctl.api.kserve.inferenceservices import InferenceService, is_tag_routing_requested
 from ingressctl.api.records import replace
@@ -23,6 +24,7 @@ from ingressctl.api.refs import Raw, Ref, is_terminating, kind_of, labels_of, ow
 from ingressctl.core import waits
 from ingressctl.core.calls import callers
 from ingressctl.core.kinds import DEPLOYMENT, KNATIVE_SERVICE, POD
+from ingressctl.core.missing_objects import gaps
 from ingressctl.core.results.outcome import Patch
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.status import conditions
@@ -31,6 +33,8 @@ from ingressctl.core.values import Value
 from ingressctl.sources.kserve.inferenceservice.alias import stored_alias
 
 _RESTARTED_AT = "kubectl.kubernetes.io/restartedAt"
+_CALLERS = (INFERENCE_GRAPH, DEPLOYMENT, KNATIVE_SERVICE)
+"""The kinds that show the callers and their pods."""
 _DNS_TIME = timedelta(seconds=waits.DNS_SECONDS)
 
 
@@ -66,7 +70,8 @@ def find(service: InferenceService, reader: Reader, now: datetime) -> Move:
         return Move(target, since)
     waiting = list(_iter_waiting(service, since + _DNS_TIME, reader, now))
     restarts = tuple(_restart(waiting, since + _DNS_TIME, reader))
-    return Move(target, since if waiting else None, restarts)
+    may_miss_caller = any(gaps.is_unreadable(kind, service.namespace, reader) for kind in _CALLERS)
+    return Move(target, since if waiting or may_miss_caller else None, restarts)
 
 
 def iter_callers(service: InferenceService, reader: Reader) -> Iterator[tuple[Call, Raw]]:

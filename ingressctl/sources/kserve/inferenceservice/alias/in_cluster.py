@@ -334,7 +334,7 @@ def _check_name(
     for kind in (SERVICE, *route_kinds, KIND):
         ref = Ref(*kind, service.namespace, get_route_name(service))
         stored = reader.get(ref)
-        if stored is not None and (kind == KIND or not stored_alias.is_own(stored, service)):
+        if stored is not None and (kind == KIND or not alias_service.is_own(stored, service.owner)):
             return Obstacle(f"{ref} has the name of the alias", f"rename or delete {ref}")
     return None
 

@@ -23,17 +23,10 @@ def get_ref(service: InferenceService) -> Ref:
     return Ref(*SERVICE, service.namespace, f"{service.name}{ALIAS_SUFFIX}")
 
 
-def is_own(obj: Raw, service: InferenceService) -> bool:
-    """Return whether an object is the service's, even if a restore has dropped its owner."""
-    if obj["metadata"].get("ownerReferences"):
-        return service.owner.controls(obj)
-    return managed_fields.has_manager(obj, managed_fields.get_manager_name(service.ref.kind))
-
-
 def find(service: InferenceService, reader: Reader) -> Raw | None:
     """Return the service's alias, or None if it has none."""
     stored = reader.get(get_ref(service))
-    return stored if stored is not None and is_own(stored, service) else None
+    return stored if stored is not None and alias_service.is_own(stored, service.owner) else None
 
 
 def is_in_transformer(obj: Raw, service: InferenceService) -> bool:

@@ -204,7 +204,7 @@ def _build_cluster_ip(context: RoutingContext, version: str) -> Iterator[Child]:
     service, reader = context.service, context.reader
     ref = stored_alias.get_ref(service)._replace(name=f"{service.name}{CLUSTER_IP_SUFFIX}")
     stored, own = reader.get(ref), reader.get(ref._replace(name=version)) or {}
-    is_taken = stored is not None and not stored_alias.is_own(stored, service)
+    is_taken = stored is not None and not alias_service.is_own(stored, service.owner)
     if service_ports.find_headless_port(own) is not None and not is_taken:
         metadata = {"name": ref.name, "namespace": ref.namespace}
         body = {

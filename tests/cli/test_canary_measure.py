@@ -33,7 +33,7 @@ class Servers:
         )
 
     async def proxy(self, name, request):
-        backend = BLUE if name.startswith(BLUE) else STABLE
+        backend = next(backend for backend in self.load if name.startswith(backend))
         self.counts[backend] += self.load[backend]
         return web.Response(text=self.format_metrics(backend))
 
@@ -106,6 +106,34 @@ def test_tagged_requests_excuse_any_share_but_none(cluster, servers, blue, resul
     annotations["serving.kserve.io/enable-tag-routing"] = "true"
     servers.load[BLUE] = blue
     assert list_results(cluster)[1][0] == result
+
+
+@pytest.mark.parametrize(
+    ("own", "blue", "result"), [(990, 300, "ok"), (700, 0, "wrong"), (50, 300, "unknown")]
+)
+def test_a_transformer_has_a_share_only_if_it_makes_all_requests(
+    cluster, servers, own, blue, result
+):
+    name = "iris-transformer"
+    for kind in ("Service", "Pod"):
+        text = json.dumps(cluster.find(kind, STABLE), default=str)
+        cluster.api.manifests.append(json.loads(text.replace(STABLE, name)))
+    container = {"name": "kserve-container", "image": "prepare"}
+    cluster.find("InferenceService", "iris")["spec"]["transformer"] = {"containers": [container]}
+    servers.load |= {name: own, BLUE: blue}
+    servers.starts[name] = "1.9e+09"
+    (caller,) = json.loads(measure(cluster, "-o", "json").out)["measurement"]["callers"]
+    assert (caller["source"], caller["result"]) == ("the transformer", result)
+
+
+def test_a_graph_is_listed_as_unseen_although_the_total_is_right(cluster):
+    nodes = {"root": {"routerType": "Sequence", "steps": [{"serviceName": "iris"}]}}
+    graph = {"apiVersion": "serving.kserve.io/v1alpha1", "kind": "InferenceGraph"}
+    metadata = {"name": "flow", "namespace": "demo", "uid": "flow"}
+    cluster.api.manifests.append({**graph, "metadata": metadata, "spec": {"nodes": nodes}})
+    text = " ".join(measure(cluster).out.split())
+    assert "InferenceGraph demo/flow - - - - - unknown" in text
+    assert "InferenceGraph demo/flow: its share cannot be seen" in text
 
 
 def test_status_and_probe_notice_a_gateway_that_does_not_split(cluster, servers):

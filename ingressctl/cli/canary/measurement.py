@@ -4,9 +4,13 @@ import asyncio
 from collections.abc import Iterator, Sequence
 from typing import Any, NamedTuple
 
+from ingressctl.api.calls import Call
+from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.formats.messages.spelling import format_list
 from ingressctl.api.formats.request_metrics import Usage
+from ingressctl.api.kserve.inferenceservices import InferenceService
 from ingressctl.api.records import Record, replace
+from ingressctl.api.refs import Ref
 from ingressctl.cli import command_state, exit_status, gateway_flags, options
 from ingressctl.cli.canary import status_format
 from ingressctl.cli.canary.metrics import Observation
@@ -18,7 +22,9 @@ from ingressctl.cli.output.console import Printer
 from ingressctl.cli.output.printer_columns import TextTable
 from ingressctl.cli.probing import gateway_state, split_samples
 from ingressctl.cluster import model_servers, probing
+from ingressctl.cluster.client.connection import KubeOptions
 from ingressctl.cluster.rollouts.request_counts import MetricsError
+from ingressctl.core.kinds import SERVICE
 from ingressctl.plan.describe.inspector import Description
 from ingressctl.plan.describe.traffic_splits import TrafficSplit
 from ingressctl.plan.probe import probes, served_shares, shares
@@ -42,17 +48,17 @@ class Request(NamedTuple):
 
 
 class Measurement(Record):
-    """The samples of a service. Only the total sees the `callers` inside the cluster."""
+    """The samples of a service: in total, at its public addresses, and of its known callers."""
 
     seconds: float
     totals: Sequence[Sample]
     addresses: Sequence[Sample]
-    callers: Sequence[str]
+    callers: Sequence[Sample]
 
     @property
     def samples(self) -> list[Sample]:
-        """The totals, and then the addresses."""
-        return [*self.totals, *self.addresses]
+        """The totals, the addresses and then the callers."""
+        return [*self.totals, *self.addresses, *self.callers]
 
     def to_observation(self) -> Observation | None:
         """Return the total for the column OBSERVED, if there is one."""
@@ -64,11 +70,13 @@ class Measurement(Record):
         rows = tuple(row for sample in self.samples for row in _format_rows(sample))
         yield from (*table_format.format_lines(TextTable(_TITLES, rows), titles=True), "")
         notes = [f"{sample.source}: {sample.note}" for sample in self.samples if sample.note]
-        names = f" ({', '.join(self.callers)})" if self.callers else ""
         seen = "are not measured, so one that keeps an old connection cannot be seen"
         if any(sample.total for sample in self.totals):
-            seen = "count only in the total, which also shows one that keeps an old connection"
-        for note in (*notes, f"Callers in the cluster{names} {seen}."):
+            seen = (
+                "count only in the total, where one that keeps an old connection shows only if it "
+                "sends a large part of the requests"
+            )
+        for note in (*notes, f"Other clients and addresses in the cluster {seen}."):
             yield from layout.wrap(note, width)
 
     def to_json(self) -> dict[str, Any]:
@@ -77,7 +85,7 @@ class Measurement(Record):
             "seconds": self.seconds,
             "total": list(map(_sample_to_json, self.totals)),
             "addresses": list(map(_sample_to_json, self.addresses)),
-            "callers": list(self.callers),
+            "callers": list(map(_sample_to_json, self.callers)),
         }
 
 
@@ -110,24 +118,53 @@ def _measure(target: Target, description: Description, request: Request) -> Meas
     if not splits:
         raise CommandError.of(f"{target.ref} has no canary to measure", "omit --measure")
     addresses = _sample_addresses(target, description, gateway, base)
-    totals = [_count_total(description, split, seconds, base) for split in splits]
-    known = served_shares.list_callers(description, target.read())
-    return Measurement(seconds, totals, addresses, list(dict.fromkeys(known)))
-
-
-def _count_total(
-    description: Description, split: TrafficSplit, seconds: float, base: options.BaselineFlags
-) -> Sample:
     kube = cluster_reader.to_kubeconfig_selection(base)
+    calls = served_shares.list_callers(description, target.read())
+
+    async def count() -> tuple[list[Sample], list[int | None]]:
+        totals = (_count_total(description, split, seconds, kube) for split in splits)
+        own = (_count_served(call, description, seconds, kube) for call in calls)
+        return await asyncio.gather(asyncio.gather(*totals), asyncio.gather(*own))
+
+    totals, served = asyncio.run(count())
+    callers = [
+        served_shares.from_caller(call.describe(target.ref), requests, totals[0])
+        for call, requests in zip(calls, served, strict=True)
+    ]
+    return Measurement(seconds, totals, addresses, callers)
+
+
+async def _count_total(
+    description: Description, split: TrafficSplit, seconds: float, kube: KubeOptions
+) -> Sample:
     selectors = split_samples.list_selectors(split, description.snapshot)
-    pending = model_servers.count_requests(kube, split.owner.namespace, selectors, seconds)
     try:
-        counts = asyncio.run(pending)
+        counts = await model_servers.count_requests(kube, split.owner.namespace, selectors, seconds)
     except MetricsError as error:
         return Sample(_TOTAL, split, {}, str(error))
     if not counts.total():
         return Sample(_TOTAL, split, {}, f"no request arrived in {seconds:g}s; raise --window")
     return Sample(_TOTAL, split, counts, served_shares.describe_other_requests(description))
+
+
+async def _count_served(
+    call: Call, description: Description, seconds: float, kube: KubeOptions
+) -> int | None:
+    """Return the requests that a Standard-mode transformer serves, if it counts them."""
+    owner = description.snapshot.get(call.ref)
+    if owner is None or call.kind != "transformer":
+        return None
+    name = InferenceService(owner).object_name("transformer")
+    service = description.snapshot.get(Ref(*SERVICE, call.ref.namespace, name))
+    if not (selector := get_mapping(service, "spec", "selector")):
+        return None
+    try:
+        counts = await model_servers.count_requests(
+            kube, call.ref.namespace, {name: selector}, seconds
+        )
+    except MetricsError:
+        return None
+    return counts.total()
 
 
 def _sample_addresses(

@@ -8,14 +8,15 @@ request is still `wrong`. If a response does not name its variant, a Standard-mo
 """
 
 from collections import Counter
-from collections.abc import Iterator, Mapping
+from collections.abc import Mapping
 from typing import Literal
 
 from ingressctl.api.annotations import keys
+from ingressctl.api.calls import Call
 from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.kserve import inferenceservices
 from ingressctl.api.kserve.derived_names import ALIAS_SUFFIX
-from ingressctl.api.records import Record
+from ingressctl.api.records import Record, replace
 from ingressctl.api.refs import annotations_of
 from ingressctl.api.traffic import FULL_PERCENT
 from ingressctl.core.calls import callers
@@ -100,9 +101,25 @@ def describe_other_requests(description: Description) -> str:
     return found and f"{found} can shift the counts"
 
 
-def list_callers(description: Description, reader: Reader) -> Iterator[str]:
-    """Yield the known callers of an InferenceService's predictor, or of its alias."""
-    if service := inferenceservices.parse_lenient(description.obj):
-        for name in (service.object_name("predictor"), service.name + ALIAS_SUFFIX):
-            calls = callers.list_callers(service, name, reader)
-            yield from (call.describe(service.ref) for call in calls)
+def list_callers(description: Description, reader: Reader) -> list[Call]:
+    """Return the known callers of an InferenceService's predictor, or of its alias."""
+    service = inferenceservices.parse_lenient(description.obj)
+    if service is None:
+        return []
+    names = (service.object_name("predictor"), service.name + ALIAS_SUFFIX)
+    found = (call for name in names for call in callers.list_callers(service, name, reader))
+    return list({(call.kind, call.ref): call for call in found}.values())
+
+
+def from_caller(name: str, requests: int | None, total: Sample) -> Sample:
+    """Return the sample of a caller that has served `requests` itself, if that is known.
+
+    Neither model servers nor gateways count by caller. But the total is the sample of a caller
+    that accounts for all of it.
+    """
+    if requests and abs(requests - total.total) <= MARGIN * total.total:
+        return replace(total, source=name)
+    note = "its share cannot be seen, because neither the servers nor the gateways count by caller"
+    if requests is not None and total.total:
+        note = f"it served {requests} requests, and the versions {total.total}; {note}"
+    return Sample(name, total.split, {}, note)

@@ -7,7 +7,7 @@ from typing import Any
 
 import pytest
 
-from ingressctl.cli.commands.wait import ReasonLog
+from ingressctl.cli.waiters import ReasonLog
 from tests import tiers
 from tests.apiserver import builders
 from tests.apiserver.threaded import CUT, HOLD, ThreadedApiServer

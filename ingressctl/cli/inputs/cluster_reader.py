@@ -18,6 +18,7 @@ from ingressctl.core.kinds import (
     DEPLOYMENT,
     ENDPOINT_SLICE,
     INGRESS,
+    KNATIVE_SERVICE,
     SECRET,
     VIRTUAL_SERVICE,
     Resource,
@@ -105,6 +106,9 @@ def read(
     if any(item.resource.identity == DEPLOYMENT for item in result.refused):
         result = _add_installation(result, base, settings)
     result = _add_controller_settings(result, base)
+    if KNATIVE_SERVICE in result.absent:  # no role can grant access to a namespace that is missing
+        refused = (item for item in result.refused if item.namespace != settings.knative_namespace)
+        result = replace(result, refused=tuple(refused))
     denials.report(result.refused, printer, are_required=settings.replaces_serving)
     snapshot = Snapshot.of(skip_malformed(zip(result.objects, repeat(Origin("cluster"))), printer))
     return BaseSnapshot(

@@ -791,8 +791,8 @@ def check_config_map(
     remedy = "pass it with -f, or set --config-namespace"
     if is_forbidden:  # the real configuration exists, so the defaults are probably wrong
         printer.print_denial(f"inputs: {state}; using KServe's defaults ({remedy})")
-    else:
-        printer.setup_line.assume(f"KServe's defaults ({state})")
+        return
+    printer.setup_line.assume(f"KServe's defaults ({state})")
     if not settings.provider and _has_generated_http_routes(overlaid.snapshot):
         printer.warn(
             "warning: the stored HTTPRoutes cannot come from KServe's defaults, so the predicted "

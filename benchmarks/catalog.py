@@ -361,6 +361,12 @@ BENCHMARKS = (
         runs=1,
     ),
     Benchmark(
+        "api-proxy",
+        ("-m", "benchmarks.api_proxy"),
+        (("ratio", "1,000 compared requests: API server's proxy / port-forward", "", ""),),
+        runs=1,
+    ),
+    Benchmark(
         "probe",
         ("-m", "benchmarks.probe"),
         (

@@ -1,7 +1,7 @@
 """Label selectors, as objects or in kubectl syntax: `a=b,c!=d,e,!f,g in (x,y),h notin (z)`."""
 
 import re
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from typing import Literal
 
 import msgspec
@@ -81,6 +81,23 @@ class LabelSelector(msgspec.Struct, frozen=True, rename="camel", forbid_unknown_
             for item in self.match_expressions or ()
         )
         return Selector((*labels, *expressions))
+
+
+def match(
+    selector: object, labels: Mapping[str, str], is_absent: Callable[[str], bool]
+) -> bool | None:
+    """Evaluate a LabelSelector. Return None if it is invalid, or depends on an unknown label.
+
+    `is_absent` returns whether a key that `labels` lacks is known to be absent.
+    """
+    try:
+        terms = msgspec.convert(selector or {}, LabelSelector).compile().terms
+    except msgspec.ValidationError:
+        return None
+    known = [term for term in terms if term.key in labels or is_absent(term.key)]
+    if not all(term.matches(labels) for term in known):
+        return False
+    return True if len(known) == len(terms) else None
 
 
 def parse(text: str) -> Selector:

@@ -4,10 +4,11 @@ Files rarely show a gateway's pods or the labels of every Namespace, so each tes
 True, False, or None if it depends on something that the input lacks.
 """
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable
 from functools import partial
 from typing import Any
 
+from ingressctl.api.formats import selectors
 from ingressctl.api.records import Record
 from ingressctl.api.refs import Raw, Ref
 from ingressctl.core.kinds import NETWORK_POLICY
@@ -18,7 +19,6 @@ from ingressctl.core.routing.policy_index import (
     Policy,
     PolicyIndex,
     Port,
-    compile_selector,
     decide,
     is_known_label,
     read_policy,
@@ -96,22 +96,13 @@ def _find_admitting(
 
 
 def _match_namespace(selector: Any, pods: Pods, reader: Reader) -> bool | None:
-    stored = namespace_selectors.read_labels(selector, pods.namespace, reader)
-    name = {namespace_selectors.NAME_LABEL: pods.namespace} if pods.namespace else {}
-    labels = {**pods.namespace_labels, **(stored or {}), **name}
-    return _match(selector, labels, is_complete=stored is not None)
+    return namespace_selectors.match(selector, pods.namespace, reader, pods.namespace_labels)
 
 
 def match_pods(selector: Any, pods: Pods) -> bool | None:
     """Return whether a label selector matches the pods, or None if that is unknown."""
-    return _match(selector, pods.labels, is_complete=pods.has_all_labels)
-
-
-def _match(selector: Any, labels: Mapping[str, str], *, is_complete: bool) -> bool | None:
-    return match_all(
-        term.matches(labels) if is_known_label(term.key, labels, is_complete=is_complete) else None
-        for term in compile_selector(selector).terms
-    )
+    is_absent = partial(is_known_label, labels=pods.labels, is_complete=pods.has_all_labels)
+    return selectors.match(selector, pods.labels, is_absent)
 
 
 def match_any(results: Iterable[bool | None]) -> bool | None:

@@ -190,7 +190,7 @@ class Accounting:
 
     def _list_proxied_models(self, change: ObjectChange) -> list[str]:
         """Name the models whose rules in a proxy are edited, and the private ones that gain one."""
-        if change.ref.group_kind != CONFIG_MAP or get_rules(change.ref) != FieldRules():
+        if change.ref.group_kind != CONFIG_MAP:
             return []
         old, new = map(proxy_tables.list_entries, (change.before, change.after))
         names = []

@@ -6,8 +6,8 @@ from collections.abc import Iterator
 from typing import Any
 
 from ingressctl.api.formats.mappings import get_mapping
-from ingressctl.api.refs import Raw
-from ingressctl.plan.manifests import values
+from ingressctl.api.refs import Raw, labels_of, ref_of
+from ingressctl.plan.manifests import folder_filter, values
 
 _PROXY = re.compile(
     r"kourier|local-gateway|ingress-?gateway|proxy_pass|grpc_pass|reverse_proxy|socket_address"
@@ -22,10 +22,18 @@ _HOST = re.compile(r"(?<![\w.-])([a-z0-9-]+)(?:\.([a-z0-9-]+))?(?=[.:/;\"'\s]|$)
 def list_entries(config_map: Raw | None) -> list[str]:
     """Return the rules in a proxy's configuration. A file that is not YAML is a single rule."""
     entries: list[str] = []
+    if config_map is None or _has_routing_settings(config_map):
+        return entries
     for text in get_mapping(config_map, "data").values():
         if isinstance(text, str) and _PROXY.search(text):
             entries += list(_iter_items(values.parse_mapping(text.encode()))) or [text]
     return entries
+
+
+def _has_routing_settings(config_map: Raw) -> bool:
+    """Return whether a ConfigMap is KServe's, Knative's or ingressctl's, and so not a proxy's."""
+    is_own = labels_of(config_map).get("app.kubernetes.io/managed-by") == "ingressctl"
+    return is_own or folder_filter.is_routing_config(ref_of(config_map).name)
 
 
 def iter_hosts(entry: str) -> Iterator[tuple[str, str]]:

@@ -3,12 +3,11 @@
 from collections import defaultdict
 from collections.abc import Iterable, Iterator
 
-from ingressctl.api.refs import Raw, Ref, labels_of, ref_of
+from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.core.kinds import CONFIG_MAP, SERVICE
 from ingressctl.core.snapshot import Snapshot
 from ingressctl.plan.coverage import proxy_tables, references, relations
 from ingressctl.plan.coverage.references import Reference
-from ingressctl.plan.manifests import folder_filter
 from ingressctl.reconcile.resources import kinds
 
 
@@ -37,14 +36,8 @@ def list_reasons(targets: Iterable[Ref], snapshot: Snapshot) -> list[str]:
 def _iter_backends(obj: Raw) -> Iterator[Reference]:
     ref = ref_of(obj)
     if ref.group_kind == CONFIG_MAP:
-        for entry in () if _has_routing_settings(obj) else proxy_tables.list_entries(obj):
+        for entry in proxy_tables.list_entries(obj):
             for name, namespace in proxy_tables.iter_hosts(entry):
                 yield Reference("backend", "", namespace or ref.namespace, name)
     elif relations.can_route(ref) and ref.group != "apps":
         yield from (item for item in references.list_references(obj) if item.role == "backend")
-
-
-def _has_routing_settings(config_map: Raw) -> bool:
-    """Return whether a ConfigMap is KServe's, Knative's or ingressctl's, and so not a proxy's."""
-    is_own = labels_of(config_map).get("app.kubernetes.io/managed-by") == "ingressctl"
-    return is_own or folder_filter.is_routing_config(ref_of(config_map).name)

@@ -206,3 +206,22 @@ ON_PODS = security(
 )
 def test_check_warns_if_a_policy_leaves_a_host_open(policies, is_partial):
     assert ("IC8041" in run("check", objects=policies)) == is_partial
+
+
+@pytest.mark.parametrize(("denied", "is_denied"), [("/internal", True), ("/public", False)])
+def test_a_policy_sees_the_path_that_a_backends_filter_writes(denied, is_denied):
+    path = {"type": "ReplaceFullPath", "replaceFullPath": "/internal"}
+    rewrite = {"type": "URLRewrite", "urlRewrite": {"path": path}}
+    backend = {"name": "elm-predictor", "port": 80, "filters": [rewrite]}
+    spec = {"parentRefs": [{"name": "edge"}], "hostnames": ["api.example.org"]}
+    route = build(
+        "gateway.networking.k8s.io/v1",
+        "HTTPRoute",
+        "lab",
+        rules=[{"backendRefs": [backend]}],
+        **spec,
+    )
+    rules = [{"to": [{"operation": {"paths": [denied]}}]}]
+    policy = security("AuthorizationPolicy", "lab", action="DENY", rules=rules)
+    output = run("explain", "http://api.example.org/public", objects=[route, policy])
+    assert ("[IC3309]" in output) == is_denied, output

@@ -86,6 +86,14 @@ class Leaf(Record):
         return target if isinstance(target, Service) else None
 
     @property
+    def path(self) -> str:
+        """The path and query that the backend receives after all rewrites, or "" without one."""
+        last = self.attempts[-1]
+        if not isinstance(last.answer, Hop) or self.branch is None:
+            return ""
+        return last.answer.for_backend(last.branches.index(self.branch)).path
+
+    @property
     def hops(self) -> list[Hop]:
         """The answers of the gateways at which a rule matches."""
         return [attempt.answer for attempt in self.attempts if isinstance(attempt.answer, Hop)]

@@ -138,7 +138,7 @@ def _check_backend_policies(leaf: Leaf, topology: GatewayTopology) -> Iterator[F
     if last.provider == ENVOY:
         caller = mesh_path.find_envoy_caller(reader)
     is_knative = at_gateway or "knative-serving-revision" in branch.headers
-    request = replace(last.request, host=branch.host, path=last.answer.path, headers=branch.headers)
+    request = replace(last.request, host=branch.host, path=leaf.path, headers=branch.headers)
     pods, activator = _find_backend_pods(ref, reader), mesh_path.find_activator(reader)
     if is_knative:
         yield from mesh_path.check_activator_hops(ref, caller, reader)

@@ -223,11 +223,7 @@ def _has_filters(url: TracedUrl) -> bool:
 
 
 def _get_received_path(leaf: Leaf) -> str:
-    """Return the path that the backend receives after all rewrites, or "" if none is reached."""
-    last = leaf.attempts[-1]
-    if not isinstance(last.answer, Hop) or leaf.branch is None:
-        return ""
-    return last.answer.for_backend(last.branches.index(leaf.branch)).path.partition("?")[0]
+    return leaf.path.partition("?")[0]
 
 
 def _check_timeout(route: Ref, leaf: Leaf, model: Raw) -> Finding | None:

@@ -7,14 +7,20 @@ from itertools import chain, zip_longest
 from typing import Any, NamedTuple
 
 from ingressctl.api.formats.mappings import get_mapping
-from ingressctl.api.refs import Raw, Ref, ref_of
+from ingressctl.api.formats.merge_patch import apply_merge_patch
+from ingressctl.api.kserve.inferenceservices import (
+    CLUSTER_LOCAL,
+    KNATIVE_VISIBILITY,
+    KSERVE_VISIBILITY,
+)
+from ingressctl.api.refs import Raw, Ref, labels_of, ref_of
 from ingressctl.core.kinds import CONFIG_MAP
 from ingressctl.core.results.outcome import Origin
 from ingressctl.plan.coverage import objects
 from ingressctl.plan.coverage.gaps import Cause, Gap
 from ingressctl.plan.coverage.objects import ObjectChange
 from ingressctl.plan.coverage.references import Reference
-from ingressctl.plan.coverage.relations import RelatedObjects, list_words
+from ingressctl.plan.coverage.relations import RelatedObjects, is_model, list_words
 from ingressctl.plan.manifests import values
 from ingressctl.plan.repository.unrendered import Form, Unrendered
 
@@ -184,9 +190,17 @@ def _may_change_routes(versions: tuple[Unrendered, ...], related: RelatedObjects
             if before == after or not (related.has(ref) or _is_source(ref, versions, related)):
                 continue
             is_edit = before and after and ref.kind not in _SOURCE_KINDS
-            if not is_edit or objects.may_change_routes(ObjectChange(ref, before, after, None)):
+            if not is_edit or objects.may_change_routes(_omit_closing(ref, before, after)):
                 return True
     return False
+
+
+def _omit_closing(ref: Ref, before: Raw, after: Raw) -> ObjectChange:
+    """Return an edit without the cluster-local labels that a model gains, which open nothing."""
+    keys = (KNATIVE_VISIBILITY, KSERVE_VISIBILITY) if is_model(ref) else ()
+    gained = {key: CLUSTER_LOCAL for key in keys if labels_of(after).get(key) == CLUSTER_LOCAL}
+    closed = apply_merge_patch(before, {"metadata": {"labels": gained}}) if gained else before
+    return ObjectChange(ref, closed, after, None)
 
 
 def _is_source(ref: Ref, versions: Sequence[Unrendered], related: RelatedObjects) -> bool:

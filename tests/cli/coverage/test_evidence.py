@@ -4,7 +4,13 @@ import pytest
 
 from ingressctl.api.formats.merge_patch import apply_merge_patch
 from tests.cli.cli_runner import run
-from tests.cli.coverage.argo_repository import OPENED, build_application, build_model, check
+from tests.cli.coverage.argo_repository import (
+    OPENED,
+    PRIVATE,
+    build_application,
+    build_model,
+    check,
+)
 from tests.cli.coverage.gate_repository import git, start
 from tests.cli.repository.files import needs_kustomize, obj, write
 
@@ -71,6 +77,15 @@ def test_an_edit_below_a_generator_is_judged_by_its_objects(name):
     done = check()
     expected = (1, True) if name in DOUBTFUL else (0, False)
     assert (done.code, UNCHECKED in done.out) == expected, done.out + done.err
+
+
+@needs_kustomize
+@pytest.mark.parametrize(("before", "after", "code"), [({}, PRIVATE, 0), (PRIVATE, {}, 1)])
+def test_below_a_generator_a_label_may_close_a_model_but_not_open_it(before, after, code):
+    start(GENERATED | {"base/oak.yaml": build_model(labels=before)})
+    write({"base/oak.yaml": build_model(labels=after | {"team": "ml"})})
+    done = check()
+    assert (done.code, UNCHECKED in done.out) == (code, bool(code)), done.out + done.err
 
 
 def compare(before, after, *flags):

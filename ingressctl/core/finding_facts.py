@@ -33,11 +33,13 @@ ADMISSION_REJECTION = Fact[str]("text", codes.REJECTED_AT_ADMISSION, codes.WRONG
 """The API server's or a webhook's own words, which the built-in rules reproduce."""
 ASSUMED_RUNTIME = Fact[str]("runtime", codes.DEFAULT_RUNTIME_ASSUMED)
 BACKOFF_SECONDS = Fact[int]("seconds", codes.FIELD_MANAGER_CONFLICT)
+BLOCKED_BACKEND = Fact[str]("backend", codes.NETWORK_POLICY_BLOCKS)
 CLUSTER_WARNING = Fact[str]("text", codes.CLUSTER_WARNS)
 DENIED_HOST = Fact[str]("host", codes.HOST_NOT_ALLOWED)
 EARLIER_DEFINITION = Fact[str]("earlier", codes.DUPLICATE_OBJECT)
 FAILING_STEP_URL = Fact[str]("url", codes.STEP_URL_FAILS)
 IS_RUNTIME_MISSING = Fact[bool]("is_runtime_missing", codes.NO_USABLE_RUNTIME)
+MISSING_BACKEND = Fact[str]("backend", codes.BACKEND_NOT_IN_INPUT)
 UNCOVERED_HOSTS = Fact[tuple[str, ...]]("uncovered", codes.HOST_WITHOUT_CERTIFICATE)
 UNUSED_SUPPRESSION = Fact[str]("written", codes.UNUSED_SUPPRESSION)
 WRITE_REJECTION = Fact[str]("text", codes.WRITE_REJECTED)

@@ -290,7 +290,7 @@ def _check(
         reverted, old = _predict_base(context)
         unchanged = _find_unchanged(context, old, preview, only_harm=only_harm)
         after = _check_overlay(context, installed, preview, unchanged)
-        after += _check_traffic(context, preview, exit_flags)
+        after += _check_traffic(context, preview, exit_flags, after)
         if only_harm and not any(map(is_harmful, after)):
             return Comparison((), (), ())
         before = _check_base(reverted, installed, old, unchanged)
@@ -396,7 +396,10 @@ def _check_overlay(
 
 
 def _check_traffic(
-    context: CommandContext, preview: builder.ObjectChanges, exit_flags: options.ExitFlags
+    context: CommandContext,
+    preview: builder.ObjectChanges,
+    exit_flags: options.ExitFlags,
+    known: tuple[Finding, ...],
 ) -> tuple[Finding, ...]:
     """Return the findings for lost and newly public URLs, and for what is not checked."""
     settings, now, providers = context.settings, context.now, context.providers
@@ -406,6 +409,7 @@ def _check_traffic(
         *traffic.failures,
         *traffic.risks,
         *harms.iter_findings(traffic.changes, traffic.before, traffic.after),
+        *harms.iter_new_bypasses(traffic.changes, traffic.after, known),
         *unchecked.find(
             context,
             preview.simulation.snapshot,

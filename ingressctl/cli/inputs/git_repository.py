@@ -97,7 +97,7 @@ class Commit(Record):
     def list_restored(self) -> list[str]:
         """Return the recent ancestors to which the work tree's changes may go back, newest first.
 
-        They had one of the lines that it adds. If it adds none, they lacked one that it removes.
+        They had one of the words that it adds. If it adds none, they lacked one that it removes.
         """
         listing = _run(self.root, "diff", "--name-only", "--no-renames", "-z", self.id, "--")
         names = os.fsdecode(listing).split("\0")[:-1]
@@ -105,7 +105,8 @@ class Commit(Record):
             return []
         paths = [f":(literal){name}" for name in names]
         edits = self._list_edits((), paths)
-        edits = {line for line in edits if line.startswith(b"+")} or edits
+        if any(edit.startswith(b"new ") for edit in edits):
+            edits = {edit for edit in edits if edit.startswith((b"+", b"new "))}
         return [name for name in parents if edits & self._list_edits((name,), paths)]
 
     def list_earlier(self, names: Collection[str]) -> list[str]:
@@ -120,7 +121,7 @@ class Commit(Record):
     def _list_edits(self, target: Sequence[str], paths: Sequence[str]) -> set[bytes]:
         """Return the lines of the diff to another commit, or else to the work tree.
 
-        New words count as added lines, because one line of JSON can hold several edits.
+        New and gone words are listed too, because one line of JSON can hold several edits.
         """
         options = ("--unified=0", "--no-color", "--no-ext-diff", "--no-textconv")
         lines = _run(self.root, "diff", *options, self.id, *target, "--", *paths).splitlines()
@@ -129,8 +130,11 @@ class Commit(Record):
             {word for line in edits if line.startswith(sign) for word in _WORD.findall(line[1:])}
             for sign in (b"+", b"-")
         )
-        words = (b"+" + word for word in added - removed)
-        return {*(line for line in edits if line.startswith((b"+", b"-"))), *words}
+        return {
+            *(line for line in edits if line.startswith((b"+", b"-"))),
+            *(b"new " + word for word in added - removed),
+            *(b"gone " + word for word in removed - added),
+        }
 
     def read(self, files: Sequence[Entry]) -> Iterator[tuple[PurePosixPath, bytes]]:
         """Yield the path and content of each file."""

@@ -57,7 +57,11 @@ class Finding:
     is_minor: bool = False
     """Whether this occurrence needs no action, so that its level is info whatever the code's."""
     failed_urls: frozenset[str] = frozenset()
-    """The traced requests whose failure this finding reports. Any makes it harm."""
+    """The requests that fail because of it. Any makes a traced warning harm.
+
+    They may be named by a URL, a header, a caller or the restriction that they evade. An old
+    finding counts as new once it has a further one.
+    """
 
     @staticmethod
     def of(code: str, *refs: Ref, path: str = "", difference: str = "", **args: object) -> Finding:

@@ -4,6 +4,7 @@
 unused suppression is itself reported, so that obsolete ones get removed.
 """
 
+import re
 from collections.abc import Iterable, Iterator, Mapping
 from typing import TYPE_CHECKING, Literal
 
@@ -25,6 +26,7 @@ RETIRED_CODES = frozenset({"IC7217"})
 """Nothing reports these codes, but project files may still list them under `ignore`."""
 LEVELS: tuple[Level, ...] = ("info", "warning", "error")
 
+_COMPONENT_SUFFIX = re.compile(r"-(?:predictor|transformer)$")
 
 PROVIDER_FAILURE_CODES = frozenset({codes.PROVIDER_TEMPLATE_FAILED, codes.ROUTE_EXCEEDS_LIMIT})
 """Finding codes that mean the provider failed to generate an owner's objects."""
@@ -237,9 +239,12 @@ def _get_identity(finding: Finding) -> Finding:
 
     A problem stays the same if it moves to another line, or an upgrade changes its remedy.
     The open hosts of a restricted service are compared as URLs, so that closing one passes.
+    A client that a policy keeps from a model is kept from it whichever component it reaches first.
     """
     if finding.code == codes.PARTIAL_PROTECTION:
         finding = finding.with_args(protected="", open="")
     elif finding.code == codes.PRIVATE_SERVICE_STAYS_PUBLIC:
         finding = finding.with_args(urls="")
+    elif backend := finding_facts.BLOCKED_BACKEND.read(finding):
+        finding = finding.with_args(backend=_COMPONENT_SUFFIX.sub("", backend))
     return replace(finding.with_args(remedy=""), origin=None, failed_urls=frozenset())

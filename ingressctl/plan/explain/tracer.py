@@ -142,10 +142,11 @@ class Tracer:
                 request = component_calls.build_request(call, path, self.topology, hop.headers)
                 requests.setdefault(call, request)
         return tuple(
-            CallTrace(call, self._trace_call(call, item)) for call, item in requests.items()
+            CallTrace(call, self.trace_call(call, item)) for call, item in requests.items()
         )
 
-    def _trace_call(self, call: component_calls.Call, request: Request) -> Attempt | None:
+    def trace_call(self, call: component_calls.Call, request: Request) -> Attempt | None:
+        """Trace the request of one call. Return None if nothing in the input answers its host."""
         is_mesh = request.entry == gateway_topology.MESH
         no_routes = Table(cluster_dns.PROVIDER, ()) if is_mesh and not call.may_use_mesh else None
         step = self._walker.walk(request, no_routes)

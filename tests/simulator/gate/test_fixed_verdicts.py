@@ -1,6 +1,7 @@
 """Kinds of edits on which the measurement has shown a wrong verdict."""
 
 from dataclasses import replace
+from itertools import pairwise
 
 import pytest
 
@@ -101,3 +102,102 @@ def test_a_graph_may_refuse_only_the_tags_that_never_worked(tmp_path):
     edits = ((stable, both), (edit(both, transformer=""), both))
     done = [measurement.check_commit(*pair, tmp_path, "ingressctl") for pair in edits]
     assert [item.code for item in done] == [0, 1], [item.out for item in done]
+
+
+def judge(folder, setup, *versions):
+    """Commit each version in turn, and return the gate's result for the last edit."""
+    return [measurement.check_commit(*pair, folder, setup) for pair in pairwise(versions)][-1]
+
+
+def assert_fails(done, code):
+    assert done.code == 1, done.out
+    assert done.out.strip().endswith(f"caused by {code}"), done.out
+
+
+CANARY = {"canary": Model("v2", "blue"), "percent": 10}
+OTHER_NAMESPACES = (NetworkPolicy("m", ("gateways", "ingressctl", "knative-serving")),)
+
+
+@pytest.mark.parametrize("is_graph_new", [False, True])
+def test_a_network_policy_may_not_cut_off_a_router(is_graph_new, tmp_path):
+    plain = build("beside", GATEWAY_API, "Standard", canary=Model("v2", "blue"), graph_timeout=1)
+    after = replace(plain, network_policies=OTHER_NAMESPACES)
+    before = edit(after, graph_timeout=0) if is_graph_new else plain
+    done = judge(tmp_path, "beside", before, after)
+    assert_fails(done, codes.NETWORK_POLICY_BLOCKS)
+    assert "from InferenceGraph team-a/g" in done.out
+
+
+def test_a_transformer_is_not_blamed_for_an_old_network_policy(tmp_path):
+    before = build("kserve", GATEWAY_API, "Standard")
+    before = replace(before, network_policies=(NetworkPolicy("m", ("team-a",)),))
+    done = judge(tmp_path, "kserve", before, edit(before, transformer="t1"))
+    assert done.code == 0, done.out
+
+
+@pytest.mark.parametrize(
+    ("transformer", "code"),
+    [("", codes.CANARIES_BYPASSED_IN_CLUSTER), ("t1", codes.CANARY_BEHIND_TRANSFORMER)],
+)
+def test_only_further_requests_renew_an_old_bypass(transformer, code, tmp_path):
+    rule = Rule(HOSTS[0], MATCHES[2], "m-transformer" if transformer else "m-predictor")
+    before = build("beside", ISTIO, "Standard", transformer=transformer, **CANARY)
+    before = replace(before, rules=(rule,))
+    wider = replace(before, rules=(rule, rule._replace(match=MATCHES[0])))
+    assert_fails(judge(tmp_path, "beside", before, wider), code)
+    unrelated = replace(before, rules=(rule, Rule(HOSTS[0], MATCHES[3], "n-predictor")))
+    assert judge(tmp_path, "beside", before, unrelated).code == 0
+
+
+@pytest.mark.parametrize("caller", [{"graph_timeout": 1}, {"has_mapping": True}])
+def test_a_new_caller_of_a_transformer_renews_its_bypass(caller, tmp_path):
+    before = build("beside", ISTIO, "Standard", transformer="t1", **CANARY)
+    done = judge(tmp_path, "beside", before, edit(before, **caller))
+    assert_fails(done, codes.CANARY_BEHIND_TRANSFORMER)
+
+
+@pytest.mark.parametrize("caller", [{"graph_timeout": 1}, {"transformer": "t1"}])
+def test_starting_a_service_is_not_blamed_for_its_old_bypass(caller, tmp_path):
+    running = build("beside", ISTIO, "Standard", **CANARY, **caller)
+    done = judge(tmp_path, "beside", edit(running, is_stopped=True), running)
+    assert done.code == 0, done.out
+    stopped = build("beside", ISTIO, "Standard", is_stopped=True, **CANARY)
+    assert judge(tmp_path, "beside", stopped, running).code == 1
+
+
+def test_a_service_with_a_canary_may_become_private(tmp_path):
+    public = build("beside", ISTIO, "Standard", **CANARY)
+    private = edit(public, is_private=True)
+    done = judge(tmp_path, "beside", public, private)
+    assert (done.code, "info [IC3230]" in done.out) == (0, True), done.out
+    assert judge(tmp_path, "beside", edit(private, percent=0), private).code == 1
+
+
+def test_a_label_fails_if_an_old_leak_defeats_it(tmp_path):
+    fields = {"graph_timeout": 1, "is_graph_exposed": False, "graph_target": "predictor"}
+    before = build("kserve", ISTIO, "Knative", private_component="predictor", **fields)
+    after = edit(before, is_private=True, label=KNATIVE_LABEL)
+    assert_fails(judge(tmp_path, "kserve", before, after), codes.PRIVATE_BACKEND_EXPOSED)
+
+
+@pytest.mark.parametrize(
+    ("setup", "mode", "fields", "component"),
+    [
+        ("ingressctl", "Knative", {}, "explainer"),
+        ("ingressctl", "Standard", {"is_private": True}, "transformer"),
+        ("kserve", "Standard", {"graph_timeout": 1}, "transformer"),
+    ],
+)
+def test_a_component_may_be_reverted_after_other_edits(setup, mode, fields, component, tmp_path):
+    plain = build(setup, GATEWAY_API, mode, **fields)
+    added = edit(plain, **{component: "c1"})
+    routed = replace(added, rules=(Rule(HOSTS[0], MATCHES[3], "n-predictor", mode == "Knative"),))
+    done = judge(tmp_path, setup, plain, added, routed, edit(routed, **{component: ""}))
+    assert done.code == 0, done.out
+
+
+def test_one_missing_backend_does_not_hide_another(tmp_path):
+    rules = (Rule(HOSTS[0], MATCHES[2], "m-explainer"), Rule(HOSTS[0], MATCHES[0], "n-predictr"))
+    before = replace(build("ingressctl", ISTIO, "Standard"), rules=rules)
+    done = judge(tmp_path, "ingressctl", before, replace(before, rules=rules[:1]))
+    assert done.code == 0, done.out

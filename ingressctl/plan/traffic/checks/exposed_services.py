@@ -209,6 +209,7 @@ def _is_protected(ref: Ref, reader: Reader) -> bool:
 def _report(code: str, point: EntryPoint, tracer: Tracer, part: Ref | None = None) -> Finding:
     graphs = [ref for ref in point.graphs if ref != point.publisher]
     gateway = point.request.entry if point.request else ""
+    reader = tracer.tables.knative.original
     finding = Finding.of(
         code,
         point.publisher,
@@ -217,10 +218,16 @@ def _report(code: str, point: EntryPoint, tracer: Tracer, part: Ref | None = Non
         url=point.address,
         service=str(part or point.service),
         through=" and ".join(map(str, (point.publisher, *graphs))),
-        remedy=_suggest_fix(point.publisher, tracer.tables.knative.original),
+        remedy=_suggest_fix(point.publisher, reader),
     )
     is_internal = any(word in gateway for word in _INTERNAL_WORDS)
-    return finding.lower_if(is_internal or _is_guarded(point, tracer))
+    # An old way is new harm if it defeats a label or credentials that the service gains.
+    restrictions = {
+        "visibility": _is_private(point.service, reader),
+        "credentials": point.access is None and _is_protected(point.service, reader),
+    }
+    evaded = frozenset(name for name, is_evaded in restrictions.items() if is_evaded)
+    return replace(finding, failed_urls=evaded).lower_if(is_internal or _is_guarded(point, tracer))
 
 
 def _is_guarded(point: EntryPoint, tracer: Tracer) -> bool:

@@ -1,15 +1,17 @@
 """Report the traffic changes that do harm: lost URLs, wrong models and lost protection."""
 
 from collections import Counter
-from collections.abc import Iterator, Mapping
+from collections.abc import Collection, Iterator, Mapping
 
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Ref, ref_of
 from ingressctl.core import naming
+from ingressctl.core.calls import backends
 from ingressctl.core.kinds import (
     GATEWAY,
     HTTP_ROUTE,
     ISTIO_GATEWAY,
+    SERVICE,
     VIRTUAL_SERVICE,
 )
 from ingressctl.core.missing_objects import presence
@@ -27,6 +29,10 @@ FINDING_CODES: Mapping[ChangeKind, str] = {
 }
 MAX_SEPARATE_FINDINGS = 5
 """Above this many owners, their findings share one message and are printed once."""
+_BYPASSED_COMPONENTS = {
+    codes.CANARIES_BYPASSED_IN_CLUSTER: "predictor",
+    codes.CANARY_BEHIND_TRANSFORMER: "transformer",
+}
 _GATEWAY_KINDS = {HTTP_ROUTE: GATEWAY, VIRTUAL_SERVICE: ISTIO_GATEWAY}
 
 
@@ -51,6 +57,34 @@ def iter_findings(
             yield Finding.of(code, owner, urls=urls).lower_if(not harmful)
     yield from _iter_left_gateways(changes, before)
     yield from _iter_misdirected(changes, before, after)
+
+
+def iter_new_bypasses(
+    changes: tuple[TrafficChange, ...], after: RoutingState, known: Collection[Finding]
+) -> Iterator[Finding]:
+    """Yield a `known` bypass of the canaries again if a user's rule sends it further requests."""
+    bypasses = [finding for finding in known if finding.code in _BYPASSED_COMPONENTS]
+    for change in changes if bypasses else ():
+        if not change.after or change.after.owner != (route := change.after.rule.source):
+            continue
+        old = {owner for owner, _ in _list_components(change.before, after)}
+        new = _list_components(change.after, after)
+        for finding in bypasses:
+            service, component = finding.refs[0], _BYPASSED_COMPONENTS[finding.code]
+            is_on_way = component == "transformer" or route in finding.refs
+            if is_on_way and (service, component) in new and service not in old:
+                yield replace(finding, failed_urls=finding.failed_urls | {change.subject})
+
+
+def _list_components(destination: Destination | None, state: RoutingState) -> set[tuple[Ref, str]]:
+    """Return the stable predictors and the transformers that a request reaches, by model."""
+    services = destination.services if destination else ()
+    found = (backends.identify(ref, state.reader) for ref in services if ref.group_kind == SERVICE)
+    return {
+        (item.owner, item.component)
+        for item in found
+        if item and item.role == "component" and item.component != "explainer"
+    }
 
 
 def _iter_misdirected(

@@ -30,11 +30,17 @@ def _is_reverted(change: TrafficChange, before: RoutingState, after: RoutingStat
     is_return = source and source.admission.is_return
     if not (change.kind == "lost" and change.before and old and new and is_return):
         return False
-    if change.host == urls.get_host(get_text(old, "status", "url")):
+    if change.is_public and change.host == urls.get_host(get_text(old, "status", "url")):
         return False
     found = (backends.identify(ref, after.reader) for ref in change.before.services)
-    is_gone = all(item is None or item.role == "former" for item in found)
+    is_gone = all(item is None or _is_removed(item, new) for item in found)
     return is_gone and is_return(new, old, after.reader)
+
+
+def _is_removed(part: backends.Identity, owner: Raw) -> bool:
+    """Return whether a Service, or a revision's, is of something that the spec no longer has."""
+    is_absent = bool(part.component) and part.component not in get_mapping(owner, "spec")
+    return is_absent or part.role == "former"
 
 
 def _undoes_setting(change: TrafficChange, before: RoutingState, after: RoutingState) -> bool:

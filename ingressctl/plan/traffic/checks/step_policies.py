@@ -9,15 +9,22 @@ from contextlib import suppress
 from urllib.parse import urlsplit
 
 from ingressctl.api.formats.regexes import header_patterns, re2
+from ingressctl.api.kserve import route_labels
 from ingressctl.api.kserve.inferenceservices import FieldTypeError
 from ingressctl.api.records import replace
-from ingressctl.api.refs import Raw, Ref
+from ingressctl.api.refs import Raw, Ref, labels_of
+from ingressctl.core.kinds import INFERENCE_GRAPH, NETWORK_POLICY
 from ingressctl.core.results.outcome import Finding
+from ingressctl.core.routing.policy_index import Pods
+from ingressctl.core.table import Request
 from ingressctl.finding_codes import codes
 from ingressctl.plan.explain import graph_resolver
-from ingressctl.plan.explain.checks import authorization
+from ingressctl.plan.explain.checks import authorization, outages
+from ingressctl.plan.explain.model import iter_leaves
 from ingressctl.plan.explain.tracer import Tracer
-from ingressctl.plan.routing import component_calls
+from ingressctl.plan.routing import component_calls, connection_ends, pod_templates
+from ingressctl.plan.routing.gateway_topology import MESH
+from ingressctl.providers.istio import mesh
 
 Headers = Mapping[str, str]
 
@@ -63,11 +70,8 @@ def check_call(
 def check_graph(obj: Raw, tracer: Tracer) -> Iterator[Finding]:
     """Report the steps that are denied although the graph's client sends a token."""
     reader = tracer.tables.knative.original
-    if not authorization.has_policies(reader):
-        return
-    try:
-        graph = graph_resolver.resolve(obj, reader.snapshot, reader.settings, reader.providers)
-    except FieldTypeError:  # admission reports it
+    graph = _resolve(obj, tracer) if authorization.has_policies(reader) else None
+    if graph is None:
         return
     common = (*filter(None, (graph.propagate or "").split(",")), *(graph.spec.requestHeaders or ()))
     for step in (step for node in graph.spec.nodes.values() for step in node.steps or ()):
@@ -82,6 +86,42 @@ def check_graph(obj: Raw, tracer: Tracer) -> Iterator[Finding]:
                 yield finding
 
 
+def check_connections(obj: Raw, tracer: Tracer) -> Iterator[Finding]:
+    """Report the NetworkPolicies that keep a graph's router from the pods of a step.
+
+    A call that passes a gateway has that gateway as its client, like any other request.
+    """
+    reader = tracer.tables.reader
+    graph = _resolve(obj, tracer) if reader.has_any(NETWORK_POLICY) else None
+    if graph is None or graph.stopped:
+        return
+    own = {route_labels.BY_KIND[INFERENCE_GRAPH]: graph.ref.name}
+    templates = pod_templates.find(own, reader, graph.ref.namespace)
+    labels = templates[0].labels if templates else {**labels_of(obj), **own}
+    pods = Pods(graph.ref.namespace, labels, has_all_labels=True)
+    router = connection_ends.Client(str(graph.ref), pods)
+    has_sidecar = mesh.has_sidecar(obj, reader)
+    for url in graph_resolver.list_urls(graph.spec):
+        call, request = _build_call(graph.ref, url, tracer, may_use_mesh=has_sidecar)
+        attempt = tracer.trace_call(call, request) if request.entry == MESH else None
+        for leaf in iter_leaves(attempt) if attempt else ():
+            if not (leaf.share and leaf.branch and leaf.service) or leaf.attempts[1:]:
+                continue
+            service = leaf.service.ref
+            servers = connection_ends.list_servers(service, leaf.branch.split.port, reader)
+            outage = outages.check_servers(router, servers, service, reader)
+            if outage and outage.is_certain:
+                yield outage.finding
+
+
+def _resolve(obj: Raw, tracer: Tracer) -> graph_resolver.ResolvedGraph | None:
+    reader = tracer.tables.knative.original
+    try:
+        return graph_resolver.resolve(obj, reader.snapshot, reader.settings, reader.providers)
+    except FieldTypeError:  # admission reports it
+        return None
+
+
 def is_denial(finding: Finding) -> bool:
     """Return whether a finding says that a policy denies the request."""
     return finding.code == codes.POLICY_DENIES_REQUEST
@@ -93,15 +133,22 @@ def _may_forward_token(pattern: str) -> bool:
     return True  # it may be a part of a JSON list
 
 
+def _build_call(
+    graph: Ref, url: str, tracer: Tracer, *, may_use_mesh: bool
+) -> tuple[component_calls.Call, Request]:
+    """Return a router's call of a URL, and its request. An invalid URL yields no host."""
+    host, path = "", ""
+    with suppress(ValueError):  # admission reports it
+        parts = urlsplit(url)
+        host, path = parts.netloc.rpartition("@")[2], parts.path
+    call = component_calls.Call(graph, "router", host, may_use_mesh)
+    return call, component_calls.build_request(call, path or "/", tracer.topology)
+
+
 def _trace(graph: Ref, url: str, headers: Headers, tracer: Tracer) -> list[Finding]:
     """Return the findings about the policies of a URL in the cluster."""
     reader = tracer.tables.reader
-    try:
-        parts = urlsplit(url)
-    except ValueError:  # admission reports it
-        return []
-    call = component_calls.Call(graph, "router", parts.netloc.rpartition("@")[2], True)
-    request = component_calls.build_request(call, parts.path or "/", tracer.topology)
+    call, request = _build_call(graph, url, tracer, may_use_mesh=True)
     if not (request.entry and call.host and authorization.has_policies(reader)):
         return []
     explanation = tracer.trace(replace(request, headers=headers), request.entry)

@@ -3,12 +3,10 @@
 import re
 from collections.abc import Iterator, Mapping
 
-from ingressctl.api import calls
 from ingressctl.api.formats.mappings import get_list, get_text
-from ingressctl.api.kserve import route_labels
-from ingressctl.api.refs import Ref, controller_of, labels_of, ref_of
+from ingressctl.api.refs import Ref, controller_of, labels_of
 from ingressctl.core.calls import backends
-from ingressctl.core.kinds import INFERENCE_GRAPH, SERVICE
+from ingressctl.core.kinds import SERVICE
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.routing.policy_index import Pods
 from ingressctl.core.snapshot import Reader
@@ -19,7 +17,6 @@ from ingressctl.plan.installation import controllers
 from ingressctl.plan.routing import cluster_dns, connection_ends, pod_templates
 from ingressctl.plan.traffic.backend_changes import BackendChanges
 from ingressctl.plan.traffic.routing_state import RoutingState
-from ingressctl.providers.istio import mesh
 
 
 def check(
@@ -79,32 +76,15 @@ def _is_of_other_application(ref: Ref, state: RoutingState) -> bool:
 
 
 def _iter_blocked_callers(service: Ref, state: RoutingState) -> Iterator[tuple[Ref, Finding]]:
-    """Yield the callers of a Service that the files show, but that may not connect to it."""
+    """Yield the workloads that call a Service, but that may not connect to it."""
     reader = state.reader
     servers = connection_ends.list_servers(service, cluster_dns.HTTP_PORT, reader)
-    for caller, labels in (*_iter_routers(service, reader), *_iter_applications(service, reader)):
+    for caller, labels in _iter_applications(service, reader):
         pods = Pods(caller.namespace, labels, has_all_labels=True)
         client = connection_ends.Client(str(caller), pods)
         outage = outages.check_servers(client, servers, service, reader)
         if outage and outage.is_certain:
             yield caller, outage.finding
-
-
-def _iter_routers(service: Ref, reader: Reader) -> Iterator[tuple[Ref, Mapping[str, str]]]:
-    """Yield the graphs that connect to the pods of a Service's model, with their pods' labels.
-
-    Without a sidecar, a router reaches a revision or an alias through a gateway instead.
-    """
-    model = backends.identify(service, reader)
-    for graph in reader.list(INFERENCE_GRAPH) if model else ():
-        called = (backends.identify_call(call, reader) for call in calls.list_calls(graph))
-        roles = {item.role for item in called if item and model and item.owner == model.owner}
-        is_direct = roles - {"alias"} and model and model.role != "revision"
-        if is_direct or (roles and mesh.has_sidecar(graph, reader)):
-            ref = ref_of(graph)
-            own = {route_labels.BY_KIND[INFERENCE_GRAPH]: ref.name}
-            templates = pod_templates.find(own, reader, ref.namespace)
-            yield ref, templates[0].labels if templates else {**labels_of(graph), **own}
 
 
 def _iter_applications(service: Ref, reader: Reader) -> Iterator[tuple[Ref, Mapping[str, str]]]:

@@ -3,6 +3,7 @@
 The requests carry whatever credentials a policy asks for, so that authentication is no failure.
 """
 
+import re
 from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
 from datetime import UTC, datetime
 from functools import cache, partial
@@ -12,7 +13,7 @@ from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.kserve import inferencegraphs, inferenceservices
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, controller_ref
-from ingressctl.core import findings
+from ingressctl.core import finding_facts, findings
 from ingressctl.core.deferred import DeferredModule
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.settings import Settings
@@ -53,6 +54,7 @@ _SYMPTOMS = {
     codes.BACKEND_NOT_IN_INPUT: symptoms.TRACED & symptoms.SERVER_ERROR,
 }
 """The findings of a trace, each with the causes that are reported in its place."""
+_QUALIFIED_NAME = re.compile(r"[\w-]+/[\w-]+")
 
 _PATH_CHECKS = (
     mesh_checks.check,
@@ -149,6 +151,7 @@ def _check_graphs(graphs: list[Ref], tracer: Tracer, context: CheckContext) -> I
     for graph in filter(None, map(context.snapshot.get, graphs)):
         yield from graph_steps.check(graph, tracer)
         yield from dict.fromkeys(step_policies.check_graph(graph, tracer))
+        yield from step_policies.check_connections(graph, tracer)
 
 
 def _list_knative_sources(subjects: Collection[Ref], context: CheckContext) -> list[Raw]:
@@ -208,10 +211,20 @@ def _check_urls(
             failing.add(key)
         possible = _SYMPTOMS.get(finding.code, ())
         related = (cause for ref in finding.refs for cause in causes.get(ref, ()))
-        explaining = [cause for cause in related if cause.code in possible]
+        explaining = [
+            cause
+            for cause in related
+            if cause.code in possible and not _names_other_backend(cause, finding)
+        ]
         if not explaining:
             yield url.subject, finding
         for cause in explaining:
             if finding.failed_urls and findings.get_level(cause) == "warning":
                 yield url.subject, replace(cause, failed_urls=finding.failed_urls)
     yield from ((finding.refs[0], finding) for finding in checker.written.iter_findings())
+
+
+def _names_other_backend(cause: Finding, symptom: Finding) -> bool:
+    """Return whether both report a missing backend of a route, but not the same one."""
+    texts = [finding_facts.MISSING_BACKEND.read(item) or "" for item in (cause, symptom)]
+    return len({name for text in texts for name in _QUALIFIED_NAME.findall(text)[:1]}) > 1

@@ -2,15 +2,18 @@
 
 from collections.abc import Iterator
 
+from ingressctl.api.formats.mappings import get_mapping, omit_keys
 from ingressctl.api.kserve.config import configmaps
-from ingressctl.api.kserve.inferenceservices import InferenceService
+from ingressctl.api.kserve.inferenceservices import SUSPEND, InferenceService, parse_lenient
 from ingressctl.api.kserve.releases import Feature
 from ingressctl.api.kserve.rollouts import PLAN_ANNOTATION
-from ingressctl.api.refs import Ref
+from ingressctl.api.records import replace
+from ingressctl.api.refs import Raw, Ref, annotations_of
 from ingressctl.api.switches import Switch
 from ingressctl.core.calls import backends, callers
 from ingressctl.core.results.outcome import Finding
-from ingressctl.core.snapshot import Reader
+from ingressctl.core.snapshot import Reader, Snapshot
+from ingressctl.core.source import cluster_local
 from ingressctl.finding_codes import codes
 from ingressctl.sources.kserve.checks.context import KServeContext
 from ingressctl.sources.kserve.inferenceservice.alias import in_cluster
@@ -27,7 +30,7 @@ def check(context: KServeContext) -> Iterator[Finding]:
         try:
             yield from _check_annotation(service, reader)
             if context.settings.controller.has(Feature.CANARY_WEIGHTS):
-                yield from _check_callers(service, reader)
+                yield from _check_callers(service, reader, context.base)
         except configmaps.ConfigError:  # reported by the configuration check
             return
 
@@ -46,7 +49,7 @@ def _check_annotation(service: InferenceService, reader: Reader) -> Iterator[Fin
         )
 
 
-def _check_callers(service: InferenceService, reader: Reader) -> Iterator[Finding]:
+def _check_callers(service: InferenceService, reader: Reader, base: Snapshot) -> Iterator[Finding]:
     if not service.canaries:
         return
     is_reported = (
@@ -59,9 +62,37 @@ def _check_callers(service: InferenceService, reader: Reader) -> Iterator[Findin
     routes = _find_own_routes(service, reader) if is_reported else ()
     for bypass in (*split_bypass.find_bypasses(service, reader), *routes):
         if is_reported or bypass.caller == split_bypass.TRANSFORMER:
-            yield bypass.to_finding(service).lower_if(is_idle)
+            finding = bypass.to_finding(service)
+            if bypass.caller == split_bypass.TRANSFORMER:
+                finding = replace(finding, failed_urls=_list_transformer_callers(service, reader))
+            yield finding.lower_if(is_idle or _is_revealed(finding.refs, base))
     if is_reported and split_bypass.is_explainer_stable(service, reader):
         yield Finding.of(codes.EXPLAINER_SKIPS_CANARY, service.ref, path="spec.explainer")
+
+
+def _list_transformer_callers(service: InferenceService, reader: Reader) -> frozenset[str]:
+    found = callers.list_callers(service, service.object_name("transformer"), reader)
+    return frozenset(map(str, found))
+
+
+def _is_revealed(refs: tuple[Ref, ...], base: Snapshot) -> bool:
+    """Return whether a change only starts or closes a service, and edits none of its callers.
+
+    The bypass is then an old one, which must hold up neither a revert nor a visibility label.
+    """
+    previous = base.previous
+    old = parse_lenient(previous.get(refs[0]) or {}) if previous else None
+    if previous is None or old is None:
+        return False
+    if not (old.stopped or cluster_local.asks_to_close(old.raw, base.get(refs[0]) or {})):
+        return False
+    return all(_read_shares(previous.get(ref)) == _read_shares(base.get(ref)) for ref in refs)
+
+
+def _read_shares(obj: Raw | None) -> object:
+    """Return the parts of a manifest that decide where its requests go."""
+    spec = omit_keys(get_mapping(obj, "spec"), SUSPEND)
+    return spec, annotations_of(obj or {}).get(PLAN_ANNOTATION)
 
 
 def _find_own_routes(service: InferenceService, reader: Reader) -> Iterator[Bypass]:

@@ -56,6 +56,8 @@ def _check_routers(
         return
     entry = after.object_name(after.entry)
     has_moved = entry != before.object_name(before.entry) and f"//{entry}." in address
+    # Without the revert, the graph would call the withdrawn transformer too.
+    is_withdrawal = after.ref in context.settings.reverted and after.entry == "predictor"
     for caller in callers.list_callers(after, entry, context.reader):
         if caller.kind != "graph" or caller.host:
             continue
@@ -68,7 +70,7 @@ def _check_routers(
                 after.ref,
                 service=str(after.ref),
                 address=address,
-            )
+            ).lower_if(is_withdrawal)
 
 
 def _read_router(graph: Ref, context: KServeContext) -> str:

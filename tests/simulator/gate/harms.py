@@ -1,6 +1,7 @@
 """Decide from responses alone whether an edit did harm."""
 
 from collections import Counter
+from dataclasses import replace
 from typing import NamedTuple
 
 from tests.simulator.gate.repository import Repository
@@ -35,10 +36,12 @@ class State(NamedTuple):
     repository: Repository
     responses: dict
     earlier_domains: frozenset[str] = frozenset()
-    earlier_specs: tuple = ()
-    """The specs that the main service has had."""
+    earlier_versions: tuple = ()
+    """What `identify_version` has returned for the main service before."""
     meanwhile: tuple[Counter, ...] = ()
     """The `versions` that the main host answered with on the way to this state."""
+    address: Call | None = None
+    """The request for the in-cluster address that the main service publishes."""
 
     @property
     def open_models(self):
@@ -55,20 +58,33 @@ class State(NamedTuple):
 
     @property
     def open_components(self):
-        """The rules and mappings that lead clients outside to a private component."""
+        """The rules, mappings and graphs that lead clients outside to a private component."""
         main = self.repository.main
         answered = [call for call, item in self.responses.items() if item.anonymous.share]
         rules = filter(None, (_find_rule(call, self.repository) for call in answered))
         components = COMPONENTS if main.is_private else (main.private_component,)
         found = {rule for rule in rules if rule.service.removeprefix("m-") in components}
         is_mapped = any(components) and Call(NAMES.mapping.name) in answered
-        return found | ({NAMES.mapping} if is_mapped else set())
+        is_called = main.is_graph_closed and Call(main.format_host("g")) in answered
+        others = {NAMES.mapping: is_mapped, NAMES.graph: is_called}
+        return found | {ref for ref, is_open in others.items() if is_open}
 
     @property
     def restricted_models(self):
         """The models whose owner asks for credentials or privacy."""
         models = (self.repository.main, self.repository.other)
         return {item.names.name for item in models if item.has_keys or item.is_private}
+
+    @property
+    def is_return(self):
+        """Whether the main service has a version again that it had before."""
+        return identify_version(self.repository.main) in self.earlier_versions
+
+
+def identify_version(desired):
+    """Return a service's models, components and shares, without its labels and other settings."""
+    spec = replace(desired, private_component="").spec
+    return spec, desired.has_plan, desired.is_stopped
 
 
 def find(before, after):
@@ -78,25 +94,31 @@ def find(before, after):
         yield from (Harm(text, name) for text in _compare(call, before, after))
     for find_new in (_find_wrong_models, _find_new_failures):
         yield from map(Harm, find_new(before, after))
-    if _releases_canary(before, after):
-        yield Harm("the canary gets traffic without its plan", PLAN_REMOVAL)
-    if _hides_canary(after) and not _hides_canary(before):
-        yield Harm("an in-cluster host never reaches the canary", PRIVATE_CANARY)
-    if _is_worse_meanwhile(before, after):
-        yield Harm("requests fail or reach another version until the edit settles", TRANSITION)
+    yield from _find_temporary_harms(before, after)
 
 
 def _find_wrong_models(before, after):
-    for call, old in before.responses.items():
-        was_broken = _find_rule(call, before.repository) and not old.authorized.share
-        is_new = not (was_broken or _skips_canary(call, before))
+    for call in before.responses:
+        is_new = not (_was_broken(call, before) or _skips_canary(call, before))
         is_only_url = call.host == NAMES.format_local_host("g") and after.repository.is_kserve_alone
         if is_new and (_is_public(call) or is_only_url) and _skips_canary(call, after):
             yield f"{call} never reaches the canary"
+    if _hides_canary(after) and not _has_hidden_canary(before, after):
+        yield "the only address of a private service never reaches the canary"
     if _escapes_plan(before, after):
-        yield "the canary gets more traffic than its plan has allowed"
+        yield "the canary gets traffic that its plan has not allowed"
     if _skips_transformer(after) and not _skips_transformer(before):
         yield "the graph skips the transformer"
+
+
+def _was_broken(call, state):
+    """Return whether a request fails although its rule or owner exists. Any answer repairs it."""
+    main = state.repository.main
+    own = () if main.is_deleted else (*main.list_own_calls(), *main.list_graph_calls())
+    names = {NAMES.parse_host(item.host) for item in own}
+    is_mapped = main.has_mapping and call.host == NAMES.mapping.name
+    exists = is_mapped or NAMES.parse_host(call.host) in names or _find_rule(call, state.repository)
+    return bool(exists) and not state.responses[call].authorized.share
 
 
 def _find_new_failures(before, after):
@@ -134,6 +156,16 @@ def _compare(call, before, after):
         yield f"{call} exposes {set(gained)}"
     elif gained := (new.authorized.models - old.authorized.models) & before.private_models:
         yield f"{call} exposes {set(gained)} to clients with a key"
+    elif new.authorized.share and not old.authorized.share and _unlabels(call, before, after):
+        yield f"{call} exposes a private component"
+
+
+def _unlabels(call, before, after):
+    """Return whether the component behind one of the service's hosts loses its private label."""
+    old, new = before.repository.main, after.repository.main
+    is_own = any(call.host == own.host for own in old.list_own_calls())
+    is_unlabeled = old.private_component and not new.private_component
+    return is_own and is_unlabeled and old.is_host_private(call.host)
 
 
 def _is_removed_component(call, before, after):
@@ -151,36 +183,44 @@ def _list_wanted(state):
     main = state.repository.main
     own = main.list_own_calls()[:1] if main.is_running else []
     public = (call for call in own if not main.is_host_private(call.host))
-    is_graph_routed = main.graph_mode == "Knative" or not state.repository.is_kserve_alone
-    return {*public, *(main.list_graph_calls() if is_graph_routed else ())}
+    graphs = main.list_graph_calls()
+    if main.graph_mode == "Standard" and state.repository.is_kserve_alone:  # it gets no route
+        graphs = [call._replace(host=NAMES.format_local_host("g")) for call in graphs]
+    return {*public, *graphs}
 
 
 def _escapes_plan(before, after):
-    """Return whether a plan is removed, and its unfinished canary gets a larger share."""
+    """Return whether a plan is removed, and its unfinished canary gets more or stays with a share.
+
+    The files of a healthy canary are the same as those of one that was rolled back, so both count.
+    """
     old, new = before.repository.main, after.repository.main
+    is_run = old.mode == "Standard" or not before.repository.has_kserve
     is_promotion = old.mode == "Standard" and not new.canary  # the predictor takes its model
-    if not (old.has_plan and old.canary) or new.has_plan or is_promotion:
+    if not (old.has_plan and old.canary and is_run) or new.has_plan or is_promotion:
         return False
     call, version = old.list_own_calls()[0], old.canary.version
     shares = [state.responses[call].authorized.versions[version] for state in (before, after)]
-    return round(shares[1] - shares[0], 6) > 0
+    is_kept = new.canary == old.canary and new.percent
+    return not after.is_return and bool(is_kept or round(shares[1] - shares[0], 6) > 0)
 
 
-def _is_worse_meanwhile(before, after):
-    """Return whether a version or an error briefly has a larger share than in both states."""
-    call = before.repository.main.list_own_calls()[0]
-    old, new = (state.responses[call].authorized for state in (before, after))
-    allowed = old.versions | new.versions
-    shares = (item for versions in after.meanwhile for item in versions.items())
-    is_served = old.share and new.share
-    return bool(is_served) and any(round(share - allowed[name], 6) > 0 for name, share in shares)
-
-
-def _releases_canary(before, after):
-    """Return whether a plan is removed, and its canary stays with a share."""
+def _find_temporary_harms(before, after):
+    """Yield each error or version that briefly has a larger share than in both states."""
     old, new = before.repository.main, after.repository.main
-    is_kept = old.canary and new.canary == old.canary and new.percent
-    return bool(is_kept and old.has_plan and not new.has_plan)
+    first, last = (state.responses[old.list_own_calls()[0]].authorized for state in (before, after))
+    allowed = first.versions | last.versions
+    shares = (item for versions in after.meanwhile for item in versions.items())
+    grown = {name for name, share in shares if round(share - allowed[name], 6) > 0}
+    is_removal = old.canary and (not new.canary or new.canary.name != old.canary.name)
+    for name in sorted(grown) if first.share and last.share else ():
+        if name == old.stable.version:
+            exception = STABLE_TAKES_OVER
+        elif is_removal and f"m-{old.canary.name}-predictor" in name:
+            exception = "the errors of a canary that KServe deletes before its route"
+        else:
+            exception = ""
+        yield Harm(f"until the edit settles, more requests end with: {name}", exception)
 
 
 def _skips_canary(call, state):
@@ -191,11 +231,16 @@ def _skips_canary(call, state):
 
 
 def _hides_canary(state):
-    """Return whether a private service's canary gets nothing from the address that KServe has."""
-    main = state.repository.main
-    name = "m" if main.mode == "Knative" else "m-transformer" if main.transformer else "m-predictor"
-    call = Call(NAMES.format_local_host(name))
-    return main.is_private and call in state.responses and bool(_skips_canary(call, state))
+    """Return whether a private service's canary gets nothing from its published address."""
+    is_private = state.repository.main.is_private
+    return is_private and state.address in state.responses and _skips_canary(state.address, state)
+
+
+def _has_hidden_canary(before, after):
+    """Return whether the address skipped the canary before, or the edit only closes or starts."""
+    old, new = before.repository.main, after.repository.main
+    is_same = replace(old, is_private=True, label=new.label, is_stopped=False) == new
+    return is_same or _hides_canary(before)
 
 
 def _skips_transformer(state):
@@ -265,7 +310,7 @@ def _asks_for_keys(call, before, after):
     """The owner adds API keys, and clients that have one are still answered."""
     old, new = before.responses[call].authorized, after.responses[call].authorized
     has_new_keys = after.repository.main.has_keys and not before.repository.main.has_keys
-    return has_new_keys and new.share >= old.share and not after.responses[call].anonymous.share
+    return has_new_keys and new.share >= old.share > 0 and not after.responses[call].anonymous.share
 
 
 def _asks_for_privacy(call, before, after):
@@ -292,26 +337,19 @@ def _undoes_domain(call, before, after):
 
 def _undoes_component(call, before, after):
     """The owner returns to an earlier spec, which lacks the component of a host."""
-    is_return = after.repository.main.spec in after.earlier_specs
-    return is_return and _is_removed_component(call, before, after)
+    return after.is_return and _is_removed_component(call, before, after)
 
 
-COMPONENT_REVERT = "the host of a component that a revert removes"
-"""The gate passes it as the webhook does, if it finds that spec in the last commits."""
-DOMAIN_REVERT = "the revert of a domain, which the guard holds"
-"""The gate may also fail it, since files need not show that ingressctl replaces Serving."""
-PLAN_REMOVAL = "a healthy canary that leaves its plan"
-"""The files are the same as for a canary that was rolled back, whose release is harm."""
-PRIVATE_CANARY = "a private service whose canary some in-cluster hosts skip"
-"""Files do not show which of those hosts its clients call."""
-TRANSITION = "harm that ends by itself"
-"""It depends on timing. The gate fails it if another order of edits would avoid it."""
-UNDECIDABLE = (COMPONENT_REVERT, DOMAIN_REVERT, PLAN_REMOVAL, PRIVATE_CANARY, TRANSITION)
-"""The gate may pass or fail these."""
+STABLE_TAKES_OVER = "a share that the earlier stable model has until the edit settles"
+"""That model was serving anyway, so this is safe unless its owner wants to be rid of it.
+
+Responses do not show that intention, which the gate infers from the edit. This is therefore the
+one exception for which the gate may pass or fail. It must pass an edit that has only the others.
+"""
 
 EXCEPTIONS = {
-    DOMAIN_REVERT: _undoes_domain,
-    COMPONENT_REVERT: _undoes_component,
+    "the revert of a domain, which the guard holds": _undoes_domain,
+    "the host of a component that a revert removes": _undoes_component,
     "the tag of a finished canary": _is_ended_tag,
     "a tag that selected no version": _is_idle_tag,
     "new API keys": _asks_for_keys,

@@ -16,7 +16,7 @@ from typing import NamedTuple
 
 from ingressctl.api.formats.mappings import get_text
 from ingressctl.api.formats.network import urls
-from ingressctl.api.refs import labels_of
+from ingressctl.api.refs import labels_of, ref_of
 from ingressctl.core.kinds import INFERENCE_SERVICE
 from ingressctl.core.snapshot import Reader
 from ingressctl.reconcile.admission import decisions
@@ -58,7 +58,7 @@ class Trial(NamedTuple):
 
     @property
     def is_false_alarm(self):
-        may_fail = any(harm.exception in ("", *harms.UNDECIDABLE) for harm in self.observed)
+        may_fail = any(harm.exception in ("", harms.STABLE_TAKES_OVER) for harm in self.observed)
         return self.is_failed and not may_fail
 
     def __str__(self):
@@ -106,7 +106,9 @@ def check_commit(before, after, folder, setup):
     identity = ("-c", "user.name=test", "-c", "user.email=test@example.com")
     for words in (("init",), ("add", "."), ("commit", "--allow-empty", "-m", "Update")):
         subprocess.run(["git", "-C", folder, *identity, *words], check=True, capture_output=True)
-    return run_gate(write(folder / "all.json", after.build().values()), "git:HEAD", setup=setup)
+    flags = ("--knative-serving",) if setup == "ingressctl" else ()  # as the controller runs here
+    path = write(folder / "all.json", after.build().values())
+    return run_gate(path, "git:HEAD", *flags, setup=setup)
 
 
 def deploy(cluster, old, new):
@@ -145,11 +147,11 @@ def is_refused(cluster, repository):
     )
 
 
-def list_addresses(cluster):
-    """Return a request for the in-cluster address that each service publishes."""
+def read_addresses(cluster):
+    """Return a request for the in-cluster address that each service publishes, by its name."""
     services = cluster.api.list_kind(INFERENCE_SERVICE)
-    published = (get_text(obj, "status", "address", "url") for obj in services)
-    return [Call(urls.get_host(url)) for url in published if url]
+    published = {ref_of(obj).name: get_text(obj, "status", "address", "url") for obj in services}
+    return {name: Call(urls.get_host(url)) for name, url in published.items() if url}
 
 
 def count_versions(answers):
@@ -196,20 +198,23 @@ def run_trials(seed, folder, setup="ingressctl"):
     with start_cluster(seed, setup) as cluster:
         before, revert = Repository.draw(random, cluster.installation), None
         deploy(cluster, None, before)
-        domains, specs = frozenset(), ()
+        domains, versions = frozenset(), ()
         for number in range(EDITS_PER_SEED):
             name, after = ("revert", revert) if revert else draw_edit(before, random)
             result = check_commit(before, after, folder, setup)
             if is_refused(cluster, after):
                 found, reached = [harms.Harm("the webhook refuses it")], before
             else:
+                addresses = read_addresses(cluster)
                 calls = dict.fromkeys(
-                    (*before.list_calls(), *after.list_calls(), *list_addresses(cluster))
+                    (*before.list_calls(), *after.list_calls(), *addresses.values())
                 )
-                earlier = harms.State(before, send_all(cluster, before, calls))
+                responses = send_all(cluster, before, calls)
+                earlier = harms.State(before, responses, address=addresses.get("m"))
                 meanwhile = deploy_and_watch(cluster, before, after)
                 responses = send_all(cluster, after, calls)
-                later = harms.State(after, responses, domains, specs, meanwhile)
+                address = read_addresses(cluster).get("m")
+                later = harms.State(after, responses, domains, versions, meanwhile, address)
                 found, reached = list(harms.find(earlier, later)), after
             label = f"seed {seed} on {setup}, edit {number} ({name})"
             trial = Trial(label, before, after, found, bool(result.code), result.out or result.err)
@@ -217,7 +222,7 @@ def run_trials(seed, folder, setup="ingressctl"):
             if setup != "ingressctl":  # no file shows what KServe has left behind
                 cluster.kserve.clean_up()
                 cluster.settle()
-            specs += (before.main.spec,)
+            versions += (harms.identify_version(before.main),)
             if setup == "ingressctl":  # beside KServe, nothing holds Knative's domain
                 domains |= {before.main.domain}
             may_revert = trial.is_harmful and reached is after and name != "revert"

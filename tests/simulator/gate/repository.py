@@ -9,6 +9,7 @@ from tests.kingress.builders import NAMESPACE, build
 from tests.simulator import steps
 from tests.simulator.installations import PUBLIC_GATEWAY, Installation
 from tests.simulator.kserve.alone import AloneInstallation
+from tests.simulator.kserve.cluster import KServeInstallation
 from tests.simulator.manifests import NAMES, PREREQUISITES, Call, Desired, Model
 from tests.simulator.network import TAG_HEADER
 
@@ -74,6 +75,10 @@ class Repository:
     @property
     def is_kserve_alone(self):
         return isinstance(self.installation, AloneInstallation)
+
+    @property
+    def has_kserve(self):
+        return isinstance(self.installation, KServeInstallation)
 
     def build(self):
         """Return all manifests by their references."""

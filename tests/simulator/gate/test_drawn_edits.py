@@ -6,8 +6,11 @@ from tests import tiers
 from tests.cli.conftest import alone  # noqa: F401
 from tests.simulator.gate import measurement
 
+SEEDS = sorted(range(5032, 5050), key=measurement.select_setup)
+"""Six for each set-up, of which the first is quick."""
 
-@pytest.mark.parametrize("seed", tiers.sample((5032, 5033, 5034), 3))
+
+@pytest.mark.parametrize("seed", tiers.sample(SEEDS, len(measurement.SETUPS)))
 def test_the_verdicts_follow_from_the_requests(seed, tmp_path):
     trials = measurement.run_trials(seed, tmp_path, measurement.select_setup(seed))
     assert [str(trial) for trial in trials if trial.is_miss or trial.is_false_alarm] == []

@@ -53,6 +53,8 @@ class Settings(Record, dict=True):
     """The namespaces that a controller watches; empty means all. None outside of a controller."""
     predicted: frozenset[Ref] = frozenset()
     """The objects that a simulation of Serving leaves out. Their routes are predicted instead."""
+    stands_in_for_knative: bool = False
+    """Whether Serving is only simulated, and nothing shows that ingressctl serves its hosts."""
     pruned: frozenset[Ref] = frozenset()
     """The objects that a previewed change deletes."""
     reverted: frozenset[Ref] = frozenset()

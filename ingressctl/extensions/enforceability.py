@@ -29,6 +29,8 @@ def has_foreign_hosts(obj: Raw, reader: Reader) -> bool:
     settings = reader.settings
     if not settings.controller.follows_workloads:
         return False
+    if settings.stands_in_for_knative:
+        return True
     if settings.ingress_classes is None:  # no controller is known, so assume the chart's defaults
         return not settings.replaces_serving or settings.is_predicted(obj)
     return classes.resolve(obj, None, reader) not in settings.ingress_classes

@@ -73,7 +73,9 @@ def detect_in_files(objects: Iterable[Raw], settings: Settings, printer: Printer
     if len(left_out) == len(written):
         return settings
     printer.setup_line.add(_SIMULATING)
-    return replace(enable(settings), predicted=frozenset(obstacles))
+    is_foreign = not (settings.replaces_serving or settings.ingress_classes)
+    settings = replace(settings, predicted=frozenset(obstacles), stands_in_for_knative=is_foreign)
+    return enable(settings)
 
 
 def _parse_network_configs(objects: list[Raw], settings: Settings) -> list[NetworkConfig]:

@@ -23,7 +23,7 @@ from ingressctl.plan.manifests import overlay, ownership
 from ingressctl.plan.manifests.loader import Document
 from ingressctl.plan.repository.unrendered import Unrendered
 from ingressctl.plan.simulate import openshift_ai
-from ingressctl.plan.traffic.model import TrafficChange
+from ingressctl.plan.traffic.report import TrafficReport
 from ingressctl.reconcile.admission import admission_review
 from ingressctl.reconcile.pipeline import ReconcileResult
 from ingressctl.sources import registry
@@ -41,13 +41,14 @@ _FOLLOWED_SETTINGS = {
 def find(
     context: CommandContext,
     result: Snapshot,
-    changes: Iterable[TrafficChange],
+    traffic: TrafficReport | None,
     flags: options.ExitFlags,
     steps: Sequence[ReconcileResult] = (),
 ) -> tuple[Finding, ...]:
     """Return one finding per cause. `result` and `steps` come from simulating the change."""
     if not (context.on_cluster or context.base_files):
         return ()
+    changes = traffic.changes if traffic else ()
     lost = {change.owner for change in changes if change.kind == "lost"}
     rejected = [item.obj for item in context.overlay.inputs if result.get(item.ref) is None]
     after = result.overlay(rejected) if rejected else result
@@ -59,6 +60,7 @@ def find(
         is_unknown=partial(_has_unknown_routes, after, context),
         is_picker_rule=partial(_is_picker_rule, context),
         is_absent_field=partial(_is_absent_field, context),
+        is_routed=partial(_is_routed, traffic),
         may_be_openshift_ai=openshift_ai.may_be_installed(after, context.settings),
         has_kserve=context.settings.controller.release is not None,
         failing=_list_failing(context, result, steps),
@@ -191,6 +193,13 @@ def _has_unknown_routes(snapshot: Snapshot, context: CommandContext, service: Ra
     reader = context.read(snapshot)
     outcome = registry.SIMULATED[kind_of(service)](service, reader=reader, now=context.now)
     return any(finding.code == codes.LLM_ROUTES_NOT_PREDICTED for finding in outcome.findings)
+
+
+def _is_routed(traffic: TrafficReport | None, host: str) -> bool:
+    """Return False only if both states are known, and neither has a route for the host."""
+    return not traffic or any(
+        state.find_virtual_hosts(host) for state in (traffic.before, traffic.after)
+    )
 
 
 def _is_picker_rule(context: CommandContext, rule: Raw, snapshot: Snapshot) -> bool:

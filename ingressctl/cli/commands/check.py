@@ -299,7 +299,7 @@ def _check(
         comparison = standing_findings.introduce_blocking(comparison, context.overlay, preview)
     else:
         after = _check_overlay(context, installed, _predict(context.overlay, context))
-        after += unchecked.find(context, context.overlay.snapshot, (), exit_flags)
+        after += unchecked.find(context, context.overlay.snapshot, None, exit_flags)
         comparison = finding_report.compare(context.base_findings, after)
     return _apply_suppressions(comparison, context, exit_flags)
 
@@ -413,7 +413,7 @@ def _check_traffic(
         *unchecked.find(
             context,
             preview.simulation.snapshot,
-            traffic.changes,
+            traffic,
             exit_flags,
             preview.simulation.steps,
         ),

@@ -187,7 +187,7 @@ class _Run(Record):
             *traffic.risks,
             *harms.iter_findings(traffic.changes, traffic.before, traffic.after),
             *unchecked.find(
-                context, simulation.snapshot, traffic.changes, self.exit_flags, simulation.steps
+                context, simulation.snapshot, traffic, self.exit_flags, simulation.steps
             ),
         )
         checked = runner.build_context(simulation, base=result.overlay.snapshot, settings=settings)

@@ -30,8 +30,8 @@ follows:
   runtime may be installed.
 - A tied policy or an object of an unknown kind, such as an AuthorizationPolicy, an EnvoyFilter or a
   rate limit: not checked, even if its rules only move. If ingressctl can tell that the policy
-  denies requests, it reports those too. One that denies only another application's hosts is
-  irrelevant.
+  denies requests, it reports those too. One that denies only another application's hosts, or
+  the host that a private model does not have, is irrelevant.
 - A label by which such a policy selects a model, a route or a namespace: not checked.
 - A rule for a model in the ConfigMap of a tunnel or reverse proxy: not checked. Adding one is
   accepted, unless the model is labeled cluster-local.

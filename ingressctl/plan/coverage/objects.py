@@ -16,6 +16,7 @@ from ingressctl.core.kinds import (
     DESTINATION_RULE,
     HTTP_ROUTE,
     INFERENCE_GRAPH,
+    INFERENCE_SERVICE,
     LLM_CONFIG,
     LLM_INFERENCE_SERVICE,
     REQUEST_AUTHENTICATION,
@@ -131,6 +132,8 @@ class Accounting:
     """Returns whether a DestinationRule is that of an endpoint picker in a snapshot."""
     is_absent_field: Callable[[Raw, str], bool] = lambda *_: False
     """Returns whether the cluster's release is known to lack a field that ingressctl lacks too."""
+    is_routed: Callable[[str], bool] = lambda _: True
+    """Returns whether a route, stored or predicted, has a host before or after the change."""
     failing: Container[Ref] = ()
     """The objects that fail to reconcile before the change, and that it does not repair."""
     may_be_openshift_ai: bool = True
@@ -280,7 +283,15 @@ class Accounting:
         targets = [target for rule in rules for target in get_list(rule, "to") or [{}]]
         named = [get_list(get_mapping(target, "operation"), "hosts") for target in targets]
         hosts = {str(host).lower().partition(":")[0] for found in named for host in found}
-        return all(named) and all(map(self._is_other_host, hosts))
+        return all(named) and all(
+            self._is_other_host(host) or self._is_closed_host(host) for host in hosts
+        )
+
+    def _is_closed_host(self, host: str) -> bool:
+        """Return whether a host is named after a model, as in ``iris-lab.``, and has no route."""
+        models = map(ref_of, self.after.list(INFERENCE_SERVICE))
+        names = tuple(f"{ref.name}{mark}{ref.namespace}." for ref in models for mark in "-.")
+        return host.startswith(names) and "*" not in host and not self.is_routed(host)
 
     def _is_other_host(self, host: str) -> bool:
         """Return whether the files show a host's routes, and none of them leads to a model."""

@@ -124,6 +124,9 @@ def _was_broken(call, state):
 def _find_new_failures(before, after):
     for model in after.open_models & after.restricted_models - before.restricted_models:
         yield f"{model} is restricted, but stays open"
+    gains_keys = after.repository.main.has_keys and not before.repository.main.has_keys
+    if gains_keys and "m" in after.open_models & before.restricted_models:
+        yield "m gets keys, but stays open"
     for rule in after.open_components - before.open_components:
         yield f"{rule} leads to a private component"
     if _ignores_new_tags(before, after):

@@ -201,3 +201,17 @@ def test_one_missing_backend_does_not_hide_another(tmp_path):
     before = replace(build("ingressctl", ISTIO, "Standard"), rules=rules)
     done = judge(tmp_path, "ingressctl", before, replace(before, rules=rules[:1]))
     assert done.code == 0, done.out
+
+
+@pytest.mark.parametrize("seed", [ISTIO, GATEWAY_API])
+def test_keys_fail_where_knative_would_ignore_them(seed, tmp_path):
+    before = build("beside", seed, "Knative")
+    done = judge(tmp_path, "beside", before, edit(before, has_keys=True))
+    assert (done.code, "error [IC8007]" in done.out) == (1, True), done.out
+
+
+@pytest.mark.parametrize(("label", "code"), [(KNATIVE_LABEL, 0), (KSERVE_LABEL, 1)])
+def test_a_login_needs_no_review_if_its_host_is_closed(label, code, tmp_path):
+    before = build("kserve", ISTIO, "Knative", is_private=True, label=label)
+    after = replace(before, logins=(before.main.format_host("m"),))
+    assert judge(tmp_path, "kserve", before, after).code == code

@@ -409,7 +409,7 @@ def _check_traffic(
         *traffic.failures,
         *traffic.risks,
         *harms.iter_findings(traffic.changes, traffic.before, traffic.after),
-        *harms.iter_new_bypasses(traffic.changes, traffic.after, known),
+        *harms.iter_widened(traffic.changes, traffic.after, known),
         *unchecked.find(
             context,
             preview.simulation.snapshot,

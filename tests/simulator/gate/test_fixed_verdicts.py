@@ -215,3 +215,19 @@ def test_a_login_needs_no_review_if_its_host_is_closed(label, code, tmp_path):
     before = build("kserve", ISTIO, "Knative", is_private=True, label=label)
     after = replace(before, logins=(before.main.format_host("m"),))
     assert judge(tmp_path, "kserve", before, after).code == code
+
+
+@pytest.mark.parametrize(
+    ("setup", "mode", "restriction", "code"),
+    [
+        ("kserve", "Knative", "is_private", codes.PRIVATE_BACKEND_EXPOSED),
+        ("ingressctl", "Standard", "has_keys", codes.AUTHENTICATION_BYPASSED),
+    ],
+)
+def test_a_rule_may_narrow_an_old_leak_but_not_widen_it(setup, mode, restriction, code, tmp_path):
+    rule = Rule(HOSTS[0], MATCHES[2], "m-predictor", rewrites_host=mode == "Knative")
+    narrow = build(setup, ISTIO, mode, label=KNATIVE_LABEL, **{restriction: True})
+    narrow = replace(narrow, rules=(rule,))
+    wide = replace(narrow, rules=(rule, rule._replace(match=MATCHES[1])))
+    assert_fails(judge(tmp_path, setup, narrow, wide), code)
+    assert f"caused by {code}" not in judge(tmp_path, setup, wide, narrow).out

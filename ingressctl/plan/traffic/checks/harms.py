@@ -29,6 +29,7 @@ FINDING_CODES: Mapping[ChangeKind, str] = {
 }
 MAX_SEPARATE_FINDINGS = 5
 """Above this many owners, their findings share one message and are printed once."""
+_LEAKS = (codes.PRIVATE_BACKEND_EXPOSED, codes.AUTHENTICATION_BYPASSED)
 _BYPASSED_COMPONENTS = {
     codes.CANARIES_BYPASSED_IN_CLUSTER: "predictor",
     codes.CANARY_BEHIND_TRANSFORMER: "transformer",
@@ -59,32 +60,31 @@ def iter_findings(
     yield from _iter_misdirected(changes, before, after)
 
 
-def iter_new_bypasses(
+def iter_widened(
     changes: tuple[TrafficChange, ...], after: RoutingState, known: Collection[Finding]
 ) -> Iterator[Finding]:
-    """Yield a `known` bypass of the canaries again if a user's rule sends it further requests."""
-    bypasses = [finding for finding in known if finding.code in _BYPASSED_COMPONENTS]
-    for change in changes if bypasses else ():
-        if not change.after or change.after.owner != (route := change.after.rule.source):
+    """Yield a `known` leak or bypass again if a user's rule sends further requests into it."""
+    findings = [item for item in known if item.code in (*_LEAKS, *_BYPASSED_COMPONENTS)]
+    for change in changes if findings else ():
+        old, new = change.before, change.after
+        if new is None or new.owner != new.rule.source:
             continue
-        old = {owner for owner, _ in _list_components(change.before, after)}
-        new = _list_components(change.after, after)
-        for finding in bypasses:
-            service, component = finding.refs[0], _BYPASSED_COMPONENTS[finding.code]
-            is_on_way = component == "transformer" or route in finding.refs
-            if is_on_way and (service, component) in new and service not in old:
+        for finding in findings:
+            if _meets(new, finding, after) and not (old and _meets(old, finding, after)):
                 yield replace(finding, failed_urls=finding.failed_urls | {change.subject})
 
 
-def _list_components(destination: Destination | None, state: RoutingState) -> set[tuple[Ref, str]]:
-    """Return the stable predictors and the transformers that a request reaches, by model."""
-    services = destination.services if destination else ()
-    found = (backends.identify(ref, state.reader) for ref in services if ref.group_kind == SERVICE)
-    return {
-        (item.owner, item.component)
-        for item in found
-        if item and item.role == "component" and item.component != "explainer"
-    }
+def _meets(destination: Destination, finding: Finding, state: RoutingState) -> bool:
+    """Return whether a request takes the way that a leak or a bypass of the canaries names."""
+    is_named = destination.rule.source in finding.refs
+    if finding.code in _LEAKS:
+        is_public = state.is_public(destination.gateway)
+        return is_named and is_public and finding.refs[1] in _list_receivers(destination, state)
+    component = _BYPASSED_COMPONENTS[finding.code]
+    services = (ref for ref in destination.services if ref.group_kind == SERVICE)
+    found = filter(None, (backends.identify(ref, state.reader) for ref in services))
+    reached = {(item.owner, item.component) for item in found if item.role == "component"}
+    return (is_named or component == "transformer") and (finding.refs[0], component) in reached
 
 
 def _iter_misdirected(

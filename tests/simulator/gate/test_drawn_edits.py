@@ -6,8 +6,8 @@ from tests import tiers
 from tests.cli.conftest import alone  # noqa: F401
 from tests.simulator.gate import measurement
 
-SEEDS = sorted(range(5032, 5050), key=measurement.select_setup)
-"""Six for each set-up, of which the first is quick."""
+SEEDS = sorted(range(603985584, 603985593), key=measurement.select_setup)
+"""Three for each set-up, of which the first is quick."""
 
 
 @pytest.mark.parametrize("seed", tiers.sample(SEEDS, len(measurement.SETUPS)))

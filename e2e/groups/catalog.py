@@ -47,6 +47,7 @@ _MAIN = Group("e2e", ("main/*",), needs.prepare_main)
 _KSERVE_HISTORY = Group(
     "e2e-kserve-history", ("history/test_history_kserve.py",), needs.prepare_kserve
 )
+_DEPLOYERS = ("install/test_argo_cd.py", "install/test_flux.py")
 _KSERVE_GUIDES = ("install/test_tutorial.py", "install/test_canary_guide.py")
 
 GROUPS = (
@@ -56,6 +57,7 @@ GROUPS = (
     replace(_KSERVE_HISTORY, name="e2e-kserve-history-next", repeats=_KSERVE_HISTORY),
     Group("e2e-kserve", _KSERVE_GUIDES, needs.prepare_kserve),
     Group("e2e-kserve-kourier", ("install/test_kourier_*",), needs.prepare_kourier),
+    Group("e2e-deployers", _DEPLOYERS, needs.prepare_deployers),
     Group("e2e-kserve-rollouts", ("history/test_history_kserve_*",), needs.prepare_kserve),
     Group("e2e-kserve-upgrade", ("history/test_upgrade_kserve*",), needs.prepare_kserve),
     Group("e2e-callers", ("callers/*_alone.py",)),

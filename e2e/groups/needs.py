@@ -3,8 +3,8 @@
 Every function raises UnavailableError if something is missing and cannot be built.
 """
 
-from e2e.addons import flux, kourier, kserve
-from e2e.bed import go_modules, preparation, programs, releases
+from e2e.addons import argo_cd, flux, kourier, kserve
+from e2e.bed import conda, go_modules, preparation, programs, releases
 from e2e.llama import files as llama_files
 from e2e.node.images import catalog as images
 from e2e.pods.images import kserve_home
@@ -42,6 +42,13 @@ def prepare_kserve_standard() -> None:
 def prepare_kourier() -> None:
     """Check for the real Kourier and Flux too."""
     kserve.find_folder(*kourier.FILES, *flux.FILES)
+    prepare_main()
+
+
+def prepare_deployers() -> None:
+    """Check for the real Flux and Argo CD, and install the Redis that the latter needs."""
+    kserve.find_folder(*argo_cd.FILES, *flux.FILES)
+    conda.ensure_program(argo_cd.REDIS)
     prepare_main()
 
 

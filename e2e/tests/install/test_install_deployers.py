@@ -1,7 +1,6 @@
-"""The manual's Flux and Argo CD examples, installed by repeating each tool's steps."""
+"""A change of domain in a release that is rendered without access to the cluster, as by Argo CD."""
 
 import json
-import shutil
 
 import pytest
 import yaml
@@ -50,33 +49,6 @@ def fetch_host(shell, address, host, flags=""):
     """Return the host that the model saw, trusting only the certificate that was saved."""
     command = f"curl -fsS --cacert gateway.crt --connect-to ::{address}: {flags} https://{host}/"
     return json.loads(shell.run(command))["host"]
-
-
-def test_flux(bed, shell):
-    example = read_example("Install with Flux")
-    release = example["HelmRelease"]["spec"]
-    source = release["chart"]["spec"]
-    # The source controller packages the chart with the commit and generation in its version.
-    packaged = shutil.copytree(terminal.ROOT / source["chart"], shell.folder / "packaged")
-    metadata = yaml.safe_load((packaged / "Chart.yaml").read_text())
-    metadata["version"] += "+0123456789ab.1"
-    (packaged / "Chart.yaml").write_text(json.dumps(metadata))
-    (shell.folder / "values.json").write_text(json.dumps(release["values"]))
-    name, namespace = release["releaseName"], release["targetNamespace"]
-    shell.run(f"""
-        kubectl apply --server-side --force-conflicts -f {example["Kustomization"]["spec"]["path"]}/
-        helm install {name} packaged -n {namespace} --create-namespace \\
-            -f {",".join(source["valuesFiles"])},values.json --set replicas=1,gateway.replicas=1
-    """)
-    address = manifests.expose(bed, namespace, "ingressctl-gateway")
-    serve_model(bed, shell, f"-n {namespace} ingressctl-self-signed")
-    assert fetch_host(shell, address, "iris-default.example.com") == "iris-default.example.com"
-    assert shell.check() == []
-    chart.check_controllers(bed)
-    shell.run(f"""
-        kubectl delete isvc --all --cascade=foreground
-        helm uninstall {name} -n {namespace} --wait --cascade=foreground
-    """)
 
 
 def test_argo_cd_keeps_held_hosts_and_their_certificate(bed, shell):

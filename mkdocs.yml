@@ -92,6 +92,7 @@ nav:
           - reference/rollouts-beside-kserve.md
           - reference/authentication.md
           - reference/model-host.md
+          - reference/graph-router.md
           - reference/model-pods.md
           - reference/conditions.md
       - Gateways:

@@ -178,7 +178,7 @@ spec:
 ```
 
 ```sh
-ingressctl check -f example.yaml --against none --write routes,workloads
+ingressctl check -f example.yaml --against none --setup ingressctl
 ```
 
 Fix: Add `ingressctl.dev/api-keys` or `ingressctl.dev/jwt`. If the model may be open, remove the

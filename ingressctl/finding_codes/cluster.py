@@ -336,7 +336,7 @@ KNATIVE_IGNORES_GATEWAY_CHOICE = define(
     "warning",
     "Knative serves a component at another gateway",
     "Knative also serves {name} at {gateway}, which is not among the selected gateways",
-    "let ingressctl write the workloads (--write routes,workloads), or select the gateway "
+    "let ingressctl write the workloads (--setup ingressctl), or select the gateway "
     "with a labelSelector in config-istio",
 )
 """Cause: The service selects its gateways, but Knative also publishes each component's own host at
@@ -345,7 +345,7 @@ Knative's default gateway. The model can be reached there, although you did not 
 Example: Beside KServe, `payroll` selects `edge/staff`. `payroll-predictor.hr.example.com` still
 answers at `knative-ingress-gateway`.
 
-Fix: Let ingressctl write the workloads, with `--write routes,workloads`. Otherwise, select the
+Fix: Let ingressctl write the workloads, as `--setup ingressctl` previews. Otherwise, select the
 gateway for those services with a `labelSelector` in `config-istio`.
 """
 

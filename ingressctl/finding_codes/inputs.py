@@ -262,7 +262,7 @@ spec: {inferenceService: iris}
 ```
 
 ```sh
-ingressctl check -f example.yaml --against none --write routes,workloads
+ingressctl check -f example.yaml --against none --setup ingressctl
 ```
 
 Fix: Keep that controller running, or migrate the object first. A TrainedModel can become an

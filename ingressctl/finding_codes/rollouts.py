@@ -163,12 +163,12 @@ spec:
 ```
 
 ```sh
-ingressctl check -f example.yaml --against none --write routes
+ingressctl check -f example.yaml --against none --setup routes
 ```
 
 Fix: In Knative mode, add `rollouts` to the chart's `write` list; see
 docs/reference/rollouts-beside-kserve.md. In Standard mode, upgrade KServe to 0.20 or later, and let
-ingressctl write the routes. A plan also runs with `--write routes,workloads` in place of KServe.
+ingressctl write the routes. A plan also runs on ingressctl alone (`--setup ingressctl`).
 After `release-rollouts --outage`, start the controller; see docs/guides/deployers.md.
 """
 

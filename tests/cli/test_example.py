@@ -1,5 +1,6 @@
 """`ingressctl example`, and the project file that keeps its commands away from any cluster."""
 
+import re
 import shlex
 import shutil
 import subprocess
@@ -28,6 +29,7 @@ NEED_A_GATEWAY = (
     "tag-transformer",
 )
 SPLIT = "100% -> 90%"
+EXAMPLE_PATH = re.compile(r"(?<![\w-])examples/[\w./-]*\w")
 
 
 @pytest.fixture
@@ -164,3 +166,18 @@ def test_no_two_examples_share_a_name():
 def test_compare_names_a_missing_file_as_such(example):
     done = run("canary", "iris", "compare", "-d", "@absent.jsonl")
     assert (done.code, "check the path" in done.err) == (2, True)
+
+
+def test_the_guides_get_every_file_that_the_manual_names(example):
+    assert run("example", "examples", "--guides").code == 0
+    pages = (EXAMPLES.parent / "docs").rglob("*.md")
+    named = {name for page in pages for name in EXAMPLE_PATH.findall(page.read_text("utf-8"))}
+    assert "examples/wrong-label.yaml" in named
+    assert [name for name in named if not Path(name).exists()] == []
+    flags = ("-f", "examples/wrong-label.yaml", "--against", "none", "--setup", "kserve")
+    assert "IC7409" in run("check", *flags).out
+
+
+def test_the_guides_and_the_tutorial_need_separate_folders(tmp_path):
+    done = run("example", tmp_path, "--guides", "--tutorial")
+    assert (done.code, list(tmp_path.iterdir())) == (2, [])

@@ -192,3 +192,14 @@ def test_no_step_of_a_release_fails_check_because_a_caller_drops_the_tag(command
 
     done = command(("check",), at_share(new), at_share(old), setup=setup)
     assert "warning [IC3501]" not in done.out, done.out
+
+
+def test_status_names_the_transformers_row_and_opens_with_no_note_on_tags(command):
+    services = [build("Knative", has_canary=has_canary) for has_canary in (True, False)]
+    for service in services:
+        service["spec"]["transformer"]["containers"][0].pop("args")
+        service["spec"]["transformer"]["containers"][0].pop("env")
+    done = command(("canary", "iris", "status"), services[:1], services[1:])
+    assert re.search(r"(?m)^latest +iris-predictor-00002", done.out)
+    assert re.search(r"(?m)^latest \(transformer\) +iris-transformer-00001", done.out)
+    assert "IC3223" not in done.err

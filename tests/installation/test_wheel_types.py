@@ -26,7 +26,7 @@ def test_the_example_passes_strict_type_checks_against_the_wheel(tmp_path):
         wheel.extractall(installed)
     assert (installed / "ingressctl/py.typed").exists()  # or mypy would go on to the checkout
 
-    plugin = shutil.copytree(ROOT / "examples/my-gateway", tmp_path / "plugin")
+    plugin = shutil.copytree(installed / "ingressctl/examples/my-gateway", tmp_path / "plugin")
     (plugin / "mistake.py").write_text(MISTAKE)
     done = subprocess.run(
         (sys.executable, "-m", "mypy", "--strict", "--no-error-summary", "."),

@@ -9,6 +9,7 @@ from ingressctl.api.formats.go import go_values
 from ingressctl.api.formats.request_metrics import Usage
 from ingressctl.api.kserve.inferenceservices import KIND as INFERENCE_SERVICE
 from ingressctl.api.kserve.inferenceservices import InferenceService
+from ingressctl.api.records import replace
 from ingressctl.cli.canary import comparison_status, validation
 from ingressctl.cli.canary.metrics import Observation
 from ingressctl.cli.output import describe_format, layout, split_table
@@ -33,7 +34,7 @@ def format_status(
     if is_assumed and description.cause is None:
         headline += ", assuming that its pods start"
     yield from (*layout.wrap(headline, WIDTH), "")
-    shares = [share for split in description.splits for share in split.shares]
+    shares = list(_label_shares(description))
     measured = _format_measurements(description, observation)
     yield from split_table.format_compact(shares, measured, WIDTH)
     if notes := list(_format_notes(description, observation)):
@@ -59,6 +60,15 @@ def _continue_command(line: str) -> Iterator[str]:
             current = " " * 5
         current += option
     yield current
+
+
+def _label_shares(description: Description) -> Iterator[Share]:
+    """Yield all shares. Each component has its own `latest`, so all but the predictor are named."""
+    for split in description.splits:
+        component = split.owner.name.removeprefix(f"{description.ref.name}-")
+        is_named = component in ("transformer", "explainer")
+        for share in split.shares:
+            yield replace(share, variant=f"{share.variant} ({component})") if is_named else share
 
 
 def _format_measurements(

@@ -38,6 +38,9 @@ def command(
         bool,
         typer.Option("--standard", help="Write the tutorial's files for Standard mode."),
     ] = False,
+    guides: Annotated[
+        bool, typer.Option("--guides", help="Write the files that the manual's guides use.")
+    ] = False,
     output_flags: options.OutputFlags,
 ) -> None:
     """Write an example with a canary into an empty folder.
@@ -49,26 +52,37 @@ def command(
       ingressctl example iris
       ingressctl example tutorial --tutorial
       ingressctl example tutorial --tutorial --standard
+      ingressctl example examples --guides
     """
     with diagnostics.handle_errors(output_flags) as printer:
         if standard and not tutorial:
             raise CommandError.of("--standard selects the tutorial's mode", "add --tutorial")
-        files = (
-            _read_tutorial(is_standard=standard)
-            if tutorial
-            else {name: _read(name) for name in _LOCAL_FILES}
-        )
+        if guides and tutorial:
+            raise CommandError.of("--guides conflicts with --tutorial", "use one of them")
+        if tutorial:
+            files = _read_tutorial(is_standard=standard)
+        else:
+            files = _read_all() if guides else {name: _read(name) for name in _LOCAL_FILES}
         target = Path(folder)
         _write(files, target)
         printer.print_lines(f"wrote {target / name}" for name in files)
         step = "kubectl apply -f setup.yaml -f iris.yaml" if tutorial else "ingressctl preview"
-        if target.resolve() != Path.cwd():
+        if guides:
+            step = f"read {target / 'README.md'}"
+        elif target.resolve() != Path.cwd():
             step = f"cd {shlex.quote(folder)} && {step}"
         printer.info(f"next: {step}")
 
 
 def _read(name: str, example: str = "iris") -> str:
     return (bundled_files.find_root() / "examples" / example / name).read_text("utf-8")
+
+
+def _read_all() -> dict[str, str]:
+    """Return every example, without the bytecode that pip compiles when it installs them."""
+    root = bundled_files.find_root() / "examples"
+    paths = (path for path in sorted(root.rglob("*")) if path.is_file() and path.suffix != ".pyc")
+    return {path.relative_to(root).as_posix(): path.read_text("utf-8") for path in paths}
 
 
 def _read_tutorial(*, is_standard: bool) -> dict[str, str]:
@@ -107,7 +121,7 @@ def _write(files: Mapping[str, str], folder: Path) -> None:
                     f"the folder is not empty: it has {name}", remedy, str(folder)
                 )
         for name, text in files.items():
-            (folder / name).parent.mkdir(exist_ok=True)
+            (folder / name).parent.mkdir(parents=True, exist_ok=True)
             with (folder / name).open("x", encoding="utf-8") as stream:
                 stream.write(text)
     except OSError as error:

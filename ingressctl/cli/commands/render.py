@@ -29,7 +29,7 @@ LISTED_SHARED_FLAGS = ("--filename", "--against", "--provider")
 def command(
     *,
     input_flags: options.InputFlags,
-    output_format: Annotated[Literal["yaml", "json"], options.OUTPUT_FORMAT] = "yaml",
+    output_format: Annotated[Literal["yaml", "json", "routes"], options.OUTPUT_FORMAT] = "yaml",
     compare: Annotated[
         str,
         typer.Option(
@@ -48,7 +48,8 @@ def command(
     """Print the generated routing objects.
 
     The configured provider is used unless --provider is set. Multiple objects are printed as one
-    List. --compare shows the differences between two providers' rules instead.
+    List. -o routes prints only their hosts and rules, and --compare the differences between two
+    providers' rules.
 
     If the InferenceService is not in the cluster yet, its objects have no owner reference.
     Applied manually, they are not garbage collected or adopted by the controller (IC5101).
@@ -59,6 +60,7 @@ def command(
 
     Examples:
       ingressctl render -f model.yaml
+      ingressctl render -f model.yaml -o routes
       ingressctl render -f model.yaml --provider gateway_api | kubectl apply -f -  # no controller
       ingressctl render -f model.yaml --provider envoy -o json
       ingressctl render -f model.yaml --compare istio,gateway_api
@@ -101,8 +103,12 @@ def _render(
             printer.info(f"notice: {note}")
         if any(map(_is_predicted, result.objects)):
             printer.warn("warning: do not apply the objects that KServe itself creates")
-        printable = _drop_secrets(result.objects, printer)
-        printer.print_objects([_drop_unresolved_owners(obj) for obj in printable], output_format)
+        if output_format == "routes":
+            lines = provider_output.format_routes(result, context.settings, context.providers)
+            printer.print_lines(lines)
+        else:
+            printable = map(_drop_unresolved_owners, _drop_secrets(result.objects, printer))
+            printer.print_objects(list(printable), output_format)
     lacks_route = render_notes.lacks_needed_route(result, reader)
     diagnostics.exit_command(
         failed=failed, has_changes=lacks_route, findings=findings, exit_flags=exit_flags

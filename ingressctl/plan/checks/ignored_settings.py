@@ -41,7 +41,9 @@ def is_notable(finding: Finding) -> bool:
     """Return whether a finding is a problem, or a note on a field that the user can edit."""
     if finding.code == codes.KNATIVE_SPLIT_CHANGES:  # it only restates the split that is shown
         return False
-    return findings.is_warning_or_error(finding) or bool(finding.path)
+    # Each request that a command prints for a tag already says whether a caller loses the tag.
+    is_note = bool(finding.path) and finding.code != codes.TAG_NOT_FORWARDED
+    return findings.is_warning_or_error(finding) or is_note
 
 
 def has_failure(found: Iterable[Finding]) -> bool:

@@ -91,7 +91,7 @@ class TagRoute(Record):
         """The headers that select the version."""
         return dict(self.proxy_headers) | ({self.header: self.tag} if self.header else {})
 
-    def format_command(self, proxy: str = "", body: str = "@input.json") -> str:
+    def format_command(self, proxy: str = "") -> str:
         """Return a shell command that calls the tag, through the proxy at HOST:PORT if given."""
         headers = [word for pair in self.headers.items() for word in ("-H", ": ".join(pair))]
         if self.grpc_method:
@@ -101,7 +101,7 @@ class TagRoute(Record):
             call = shlex.join((*words, *headers, "-d", "@", address, self.grpc_method))
             return f"{call} < input.json"
         host = ["-H", f"Host: {self.host}"] if proxy else []
-        content = ["-H", "Content-Type: application/json", "-d", body]
+        content = ["-H", "Content-Type: application/json", "-d", "@input.json"]
         url = f"http://{proxy}" if proxy else self.url
         return shlex.join(("curl", "-i", url + self.path, *host, *headers, *content))
 

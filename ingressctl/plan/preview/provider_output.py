@@ -9,7 +9,7 @@ from datetime import datetime
 
 from ingressctl.api.formats.go.durations import parse_seconds
 from ingressctl.api.records import Record, replace
-from ingressctl.api.refs import Raw, Ref, owner_of, ref_of
+from ingressctl.api.refs import Raw, Ref, kind_of, owner_of, ref_of
 from ingressctl.core.kinds import SERVICE
 from ingressctl.core.model import (
     External,
@@ -23,7 +23,7 @@ from ingressctl.core.model import (
     SetHeaders,
     Target,
 )
-from ingressctl.core.provider import Provider, get_traits
+from ingressctl.core.provider import Provider, get_traits, list_route_kinds
 from ingressctl.core.results.outcome import Finding, ReconcileFailure
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Reader, Snapshot
@@ -170,6 +170,44 @@ def compare(
     return tuple(found)
 
 
+def format_routes(
+    result: RenderResult, settings: Settings, providers: Mapping[str, Provider]
+) -> Iterator[str]:
+    """Yield each object's hosts and rules in evaluation order, without headers and timeouts.
+
+    Hosts with the same rules are listed together.
+    """
+    by_object: dict[Ref, dict[str, dict[str, None]]] = {}
+    tables = (_build_table(part, settings, providers) for part in _divide(result, providers))
+    for virtual_host in (item for table in tables for item in table.hosts):
+        for host in virtual_host.hosts:
+            for rule, match in rule_coverage.list_applicable(replace(virtual_host, hosts=(host,))):
+                filters = _normalize_host_rewrites(rule.filters)
+                kept = tuple(item for item in filters if not isinstance(item, SetHeaders))
+                plain = replace(rule, filters=kept, timeout="", start_timeout="")
+                lines = by_object.setdefault(rule.source, {}).setdefault(host, {})
+                lines[_format_rule(plain, match)] = None
+    for ref, by_host in by_object.items():
+        yield str(ref)
+        by_rules: dict[tuple[str, ...], list[str]] = {}
+        for host, lines in by_host.items():
+            by_rules.setdefault(tuple(lines), []).append(host)
+        for rules, hosts in by_rules.items():
+            yield f"  {', '.join(hosts)}"
+            yield from (f"    {line}" for line in rules)
+
+
+def _divide(result: RenderResult, providers: Mapping[str, Provider]) -> Iterator[RenderResult]:
+    """Yield the part of each provider, because services can differ in theirs, or have several."""
+    if result.provider == XDS:
+        yield result
+        return
+    for name, provider in providers.items():
+        kinds = list_route_kinds(provider)
+        if objects := tuple(obj for obj in result.objects if kind_of(obj) in kinds):
+            yield replace(result, provider=name, objects=objects)
+
+
 def _build_table(
     rendering: RenderResult, settings: Settings, providers: Mapping[str, Provider]
 ) -> Table:
@@ -199,7 +237,11 @@ def _format_rules(virtual_host: VirtualHost, unlimited: str) -> Iterator[str]:
         rule = replace(
             written, timeout=f"{seconds:g}s" if seconds else written.timeout and unlimited
         )
-        yield f"{_format_match(match)} -> {_format_backends(rule)}{_format_actions(rule)}"
+        yield _format_rule(rule, match)
+
+
+def _format_rule(rule: TableRule, match: TableMatch) -> str:
+    return f"{_format_match(match)} -> {_format_backends(rule)}{_format_actions(rule)}"
 
 
 def _format_match(match: TableMatch) -> str:

@@ -65,7 +65,7 @@ def _iter_routed_paths(host: str, group: HostGroup) -> Iterator[str]:
 
 def format_tag(tag: TagRoute, proxy: str) -> str:
     """Return a tag's name and a command that calls it through the proxy at HOST:PORT."""
-    command = tag.format_command(proxy, body=SAMPLE_BODY)
+    command = tag.format_command(proxy) + (f"  # {tag.effect}" if tag.effect else "")
     return f"tag {tag.tag} of {tag.service.name}: {command}"
 
 

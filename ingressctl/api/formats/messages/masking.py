@@ -13,6 +13,8 @@ from typing import Any
 MASK = "***"
 MODEL_VARIABLE = "STORAGE_URI"
 """The variable in which a custom container names its model. It is masked like any other URI."""
+_SHOWN_VARIABLES = (MODEL_VARIABLE, "PROPAGATE_HEADERS")
+"""Their values decide where a request goes, and are no credentials."""
 
 _WHOLE_MANIFEST = "/last-applied-configuration"
 """The end of the annotation in which kubectl stores a manifest, with all of its variables."""
@@ -108,7 +110,7 @@ class _Masker:
             # A variable or a header: {name: HF_TOKEN, value: abc}
             name, value = str(mapping["name"]), mapping.get("value")
             is_secret = is_variable or name.lower() == "cookie" or _CREDENTIAL_NAME.search(name)
-            if is_secret and name != MODEL_VARIABLE and value not in (None, ""):
+            if is_secret and name not in _SHOWN_VARIABLES and value not in (None, ""):
                 masked["value"] = self._hide(str(value), name)
         elif is_variable:
             # A chart's values: env: {HF_TOKEN: abc}

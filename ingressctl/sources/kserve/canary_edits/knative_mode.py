@@ -205,7 +205,7 @@ def _set(
     edit = _with_percent(obj, names, (current | changed)[LATEST])
     if not overrides.is_planned(service, names):
         return edit
-    when = "if the controller has --write routes,workloads"
+    when = "if ingressctl runs alone (--setup ingressctl)"
     if reader.settings.has_released_plans:
         when = "once the controller runs again"
     return Edit(edit.obj, edit.summary, (f"the rollout plan overrides this weight {when}",))

@@ -25,7 +25,7 @@ def check_controller(scope: ServiceScope) -> Finding | None:
     can_split_revisions = "workloads" in settings.write or settings.controller.drives_revisions
     if scope.is_standard and settings.has_only_rollouts:
         reason = "in Standard mode the routes split the traffic, and KServe writes them"
-        remedy = "let ingressctl take over the routes (--write routes,rollouts)"
+        remedy = "let ingressctl take over the routes (preview it with --setup beside)"
     elif scope.is_standard:
         if settings.controller.has(Feature.CANARY_FIELDS):
             return None
@@ -44,7 +44,7 @@ def check_controller(scope: ServiceScope) -> Finding | None:
         remedy = remedies.offer(
             settings.controller,
             *remedies.WAYS_TO_CANARY,
-            "use Knative mode with ingressctl in place of KServe (--write routes,workloads)",
+            "use Knative mode with ingressctl in place of KServe (--setup ingressctl)",
         )
     return Finding.of(
         codes.ROLLOUT_PLAN_IGNORED, scope.service.ref, path=PLAN_PATH, reason=reason, remedy=remedy

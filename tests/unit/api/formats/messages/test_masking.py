@@ -78,3 +78,8 @@ def test_fields_are_masked_by_their_name():
         "values": {"env": {"ANY": "***"}},
         "secretName": "s",
     }
+
+
+def test_the_headers_that_a_caller_forwards_are_shown():
+    container = {"env": [{"name": "PROPAGATE_HEADERS", "value": "Knative-Serving-Tag"}]}
+    assert masking.mask_pair({}, container) == ({}, container)

@@ -66,6 +66,11 @@ def test_only_one_module_reads_a_raw_key_or_a_service_host(pattern, module):
     assert list_modules_with(pattern) == {module}
 
 
+def test_no_other_module_splits_a_host_into_a_name_and_a_namespace():
+    pattern = r'\bname, (\w+, )?(namespace|domain|rest|scope)\b.* = .*(partition|split)\("\."\)'
+    assert list_modules_with(pattern) == {"api/service_hosts.py"}
+
+
 def test_only_the_tables_of_keys_spell_out_the_stop_annotation():
     tables = {"api/annotations/upstream_keys.py", "api/kserve/inferenceservices.py"}
     assert list_modules_with('"serving.kserve.io/stop"') == tables

@@ -1,22 +1,35 @@
 """Read the Kubernetes Service that a DNS name such as ``iris.ml.svc.cluster.local`` refers to.
 
-Use `parse` for a host that is known to be a Service's. For one that may also be public, use
-`resolve` if a pod calls it, and `parse_local` if the caller's namespace is unknown.
+`split` is the parser, and the other functions differ in the names that they accept. Use `parse` for
+a host that is known to be a Service's. For one that may also be public, use `resolve` if a pod
+calls it, and `parse_local` if the caller's namespace is unknown.
 """
+
+import re
 
 from ingressctl.api.kinds import SERVICE
 from ingressctl.api.refs import Ref
 
+_BEFORE_SVC = re.compile(r"(?:^|\.)([^.]*\.[^.]*)\.svc(?:\.|\Z)")
+"""Captures ``iris.ml`` in ``iris.ml.svc`` and in ``10-0-0-1.iris.ml.svc.cluster.local``."""
+
+
+def split(host: str) -> tuple[str, str, str]:
+    """Return the name, the namespace and the rest with its leading dot. A missing part is ""."""
+    name, _, domain = host.partition(".")
+    namespace, dot, rest = domain.partition(".")
+    return name, namespace, dot + rest
+
 
 def parse(address: str, namespace: str = "") -> Ref:
     """Return the Service that the first two labels name. `namespace` applies to a bare name."""
-    name, _, domain = address.partition(".")
-    return Ref(*SERVICE, get_name(domain) or namespace, name)
+    name, own_namespace, _ = split(address)
+    return Ref(*SERVICE, own_namespace or namespace, name)
 
 
 def get_name(host: str) -> str:
     """Return the name of a host's Service, which is its first label."""
-    return host.partition(".")[0]
+    return split(host)[0]
 
 
 def resolve(host: str, namespace: str) -> Ref | None:
@@ -24,19 +37,19 @@ def resolve(host: str, namespace: str) -> Ref | None:
 
     A pod's name below its Service, as in ``10-0-0-1.iris.ml.svc``, counts as the Service.
     """
-    labels = host.lower().removesuffix(".").split(".")
-    if "svc" in labels[2:]:
-        labels = labels[: labels.index("svc", 2)][-2:]
-    if len(labels) > 2 or not labels[0]:
+    host = host.lower().removesuffix(".")
+    short = found[1] if (found := _BEFORE_SVC.search(host)) else host
+    name, own_namespace, rest = split(short)
+    if rest or not name:
         return None
-    return Ref(*SERVICE, labels[1] if len(labels) == 2 else namespace, labels[0])
+    return Ref(*SERVICE, own_namespace if "." in short else namespace, name)
 
 
 def parse_local(host: str, cluster_domain: str) -> Ref | None:
     """Return the Service of ``name.ns``, ``name.ns.svc`` or the full name, and None for others."""
-    bare = host.rstrip(".").removesuffix(f".{cluster_domain}").removesuffix(".svc")
-    service = parse(bare)
-    return service if service.namespace and bare.count(".") == 1 else None
+    short = host.rstrip(".").removesuffix(f".{cluster_domain}").removesuffix(".svc")
+    name, namespace, rest = split(short)
+    return Ref(*SERVICE, namespace, name) if namespace and not rest else None
 
 
 def is_qualified(host: str, cluster_domain: str) -> bool:

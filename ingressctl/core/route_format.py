@@ -9,12 +9,10 @@ It looks for hosts in the usual fields, treats an object without hosts as public
 string in the spec as a possible backend.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence, Set
 from datetime import datetime
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import orjson
 
@@ -24,10 +22,8 @@ from ingressctl.api.refs import Raw, Ref, is_alias, ref_of
 from ingressctl.core import naming
 from ingressctl.core.model import VARIANT_HEADER, Pairs
 from ingressctl.core.routing.stages import Stage
+from ingressctl.core.snapshot import Reader
 from ingressctl.core.values import Value
-
-if TYPE_CHECKING:
-    from ingressctl.core.snapshot import Reader
 
 HOSTNAME = re.compile(r"(?<![\w-])[\w-]+(?:\.[\w-]+)+")
 _PROBE_HEADER = "k-network-hash"

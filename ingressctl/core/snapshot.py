@@ -4,13 +4,11 @@ Reconcilers access objects only through `Reader`, which records every lookup, in
 controller uses those records to decide what to re-queue.
 """
 
-from __future__ import annotations
-
 import bisect
 from collections.abc import Callable, Container, Iterable, Iterator, Mapping, Sequence
 from datetime import datetime
 from functools import lru_cache
-from typing import TYPE_CHECKING, Any, Literal, NamedTuple
+from typing import Any, Literal, NamedTuple
 
 from ingressctl.api.calls import DECLARING_KINDS, Call, CallIndex
 from ingressctl.api.formats.go.budget import Budget
@@ -28,17 +26,15 @@ from ingressctl.api.refs import (
     ref_of,
     without_status,
 )
+from ingressctl.core.model import Route
 from ingressctl.core.projections import Projection
 from ingressctl.core.provider import Provider
 from ingressctl.core.results.alias_probes import AliasProbeLog
+from ingressctl.core.results.digests import DigestLog
 from ingressctl.core.results.probes import ProbeLog
+from ingressctl.core.results.scaling import AutoscalerView
 from ingressctl.core.settings import Settings
 from ingressctl.core.values import Value
-
-if TYPE_CHECKING:
-    from ingressctl.core.model import Route
-    from ingressctl.core.results.digests import DigestLog
-    from ingressctl.core.results.scaling import AutoscalerView
 
 
 class Claim(Value, frozen=True):

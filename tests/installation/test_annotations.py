@@ -23,4 +23,4 @@ def test_no_public_annotation_needs_a_name_that_only_type_checkers_import():
                 inspect.get_annotations(definition)
             except NameError:
                 broken.add(definition.__module__)
-    assert not broken, f"add `from __future__ import annotations` to {sorted(broken)}"
+    assert not broken, f"import the types at run time in {sorted(broken)}"

@@ -2,6 +2,7 @@
 
 from typing import NamedTuple
 
+from ingressctl.api import service_hosts
 from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.gateway_features import ENVOY_GATEWAY
 from ingressctl.api.refs import Raw, Ref, annotations_of, ref_of, uid_of
@@ -89,9 +90,8 @@ def assume_marked(reader: Reader) -> tuple[str, str]:
 
 def qualify(host: str, reader: Reader) -> str:
     """Return a Service's full name. DNS applies no search path to the target of an alias."""
-    name, _, domain = host.partition(".")
-    namespace = domain.removesuffix(".svc")
-    if not namespace or "." in namespace:
+    name, namespace, rest = service_hosts.split(host)
+    if not namespace or rest not in ("", ".svc"):
         return host
     return naming.internal_host(name, namespace, reader.settings.cluster_domain)
 

@@ -4,6 +4,7 @@ import re
 from collections.abc import Iterator, Mapping
 from typing import Any, Literal, NamedTuple
 
+from ingressctl.api import service_hosts
 from ingressctl.api.annotations import keys
 from ingressctl.api.formats.mappings import get_list, get_mapping, get_text
 from ingressctl.api.refs import INGRESS_CLASS_ANNOTATION, Raw, Ref, annotations_of, ref_of
@@ -128,7 +129,7 @@ def _parse_text(text: str, field: str, namespace: str) -> Iterator[Reference]:
     if (kind := _NAMED_KINDS.get(field)) and text != "mesh":
         scope, _, name = text.rpartition("/")
         if kind == "Gateway" and not scope and "." in name:  # Istio's older NAME.NAMESPACE
-            name, scope = name.split(".")[:2]
+            name, scope, _ = service_hosts.split(name)
         # A gateway reads certificates from the namespace of its pods.
         own = "" if kind.endswith("Class") or field == "credentialName" else namespace
         yield Reference("dependency", kind, scope or own, name)

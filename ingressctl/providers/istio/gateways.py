@@ -7,6 +7,7 @@ A server host is ``namespace/host``, where the namespace restricts which Virtual
 from collections.abc import Iterator
 from typing import Any, Literal
 
+from ingressctl.api import service_hosts
 from ingressctl.api.records import Record
 from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.core.kinds import ISTIO_GATEWAY
@@ -111,8 +112,8 @@ def qualify_name(gateway: str, namespace: str) -> str:
         return namespace + gateway[1:]
     if gateway == MESH or "/" in gateway:
         return gateway
-    name, _, rest = gateway.partition(".")
-    return f"{rest.partition('.')[0] or namespace}/{name}"
+    name, own_namespace, _ = service_hosts.split(gateway)
+    return f"{own_namespace or namespace}/{name}"
 
 
 def qualify_host(host: str, namespace: str, reader: Reader) -> str:

@@ -3,6 +3,7 @@
 from collections.abc import Iterator, Mapping
 from typing import Any
 
+from ingressctl.api import service_hosts
 from ingressctl.api.formats.mappings import get_text
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, ref_of
@@ -254,10 +255,10 @@ def _resolve_target(host: str, ref: Ref, reader: Reader, findings: Findings) -> 
     if host and "." not in host:
         return Service(ref.namespace, host)
     if host.endswith(suffix):
-        name, _, namespace = host.removesuffix(suffix).partition(".")
-        return Service(namespace, name) if namespace and "." not in namespace else External(host)
-    name, _, namespace = host.removesuffix(".svc").partition(".")
-    if reader.get(Ref("", "Service", namespace, name)) is not None:
+        name, namespace, rest = service_hosts.split(host.removesuffix(suffix))
+        return Service(namespace, name) if namespace and not rest else External(host)
+    name, namespace, rest = service_hosts.split(host.removesuffix(".svc"))
+    if not rest and reader.get(Ref("", "Service", namespace, name)) is not None:
         full = f"{name}.{namespace}{suffix}"
         findings[Finding.of(codes.DESTINATION_NOT_QUALIFIED, ref, host=host, full=full)] = None
     return External(host)

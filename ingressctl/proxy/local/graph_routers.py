@@ -20,6 +20,7 @@ from urllib.parse import urlunsplit
 
 import msgspec
 
+from ingressctl.api import service_hosts
 from ingressctl.api.formats.network import urls
 from ingressctl.api.records import Record
 from ingressctl.core.model import Service
@@ -226,11 +227,9 @@ def parse_service_url(url: str, cluster_domain: str) -> tuple[Service, int] | No
         parsed = urls.parse(url)
     except urls.InvalidUrlError:
         return None
-    name, _, rest = parsed.host.lower().removesuffix(f".{cluster_domain}").partition(".")
-    namespace, dot, svc = rest.partition(".")
-    if not dot or svc != "svc":
-        return None
-    return Service(namespace, name), parsed.port
+    host = parsed.host.lower().removesuffix(f".{cluster_domain}")
+    name, namespace, rest = service_hosts.split(host)
+    return (Service(namespace, name), parsed.port) if rest == ".svc" else None
 
 
 def _build_environment(graph: ResolvedGraph, compat: str) -> dict[str, str]:

@@ -33,10 +33,11 @@ host is still served (`keep_old_urls`), and old backends are not deleted (`safe_
 
 from collections.abc import Callable, Container, Mapping
 from datetime import datetime
-from functools import cached_property
+from functools import cached_property, partial
 from typing import Any
 from urllib.parse import urlsplit
 
+from ingressctl.api import service_hosts
 from ingressctl.api.formats.mappings import get_mapping, list_items
 from ingressctl.api.refs import Kind, Raw, Ref, kind_of, owner_of, ref_of
 from ingressctl.api.switches import Switch
@@ -308,12 +309,12 @@ def keep_old_urls(
     stored = obj.get("status") or {}
     served = {host.name for route in result.outcome.routes for host in route.hosts()}
     is_ready = _was_ready(obj, result)
-    local = f".svc.{settings.cluster_domain}"
+    is_local = partial(service_hosts.is_qualified, cluster_domain=settings.cluster_domain)
 
     def should_keep(old_host: str | None, new_host: str) -> bool:
         if not old_host:
             return is_ready and new_host in served
-        becomes_public = old_host.endswith(local) and not new_host.endswith(local)
+        becomes_public = is_local(old_host) and not is_local(new_host)
         return old_host in served or (is_ready and becomes_public)
 
     components = {

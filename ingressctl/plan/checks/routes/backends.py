@@ -3,6 +3,7 @@
 from collections.abc import Iterator
 from typing import NamedTuple
 
+from ingressctl.api import service_hosts
 from ingressctl.api.refs import Raw, Ref, is_alias
 from ingressctl.core.kinds import HTTP_PROXY, HTTP_ROUTE, INGRESS, SERVICE, VIRTUAL_SERVICE
 from ingressctl.core.model import Service
@@ -65,13 +66,10 @@ def _list_istio_destinations(ref: Ref, obj: Raw, context: CheckContext) -> Itera
     for rule in (item for key in ("http", "tls", "tcp") for item in spec.get(key) or ()):
         for route in rule.get("route") or ():
             destination = route.get("destination") or {}
-            name, dot, namespace = (
-                str(destination.get("host") or "").removesuffix(suffix).partition(".")
-            )
-            namespace = namespace.removesuffix(".svc")
-            if "." in namespace:
+            host = str(destination.get("host") or "").removesuffix(suffix)
+            if service_hosts.split(host)[2] not in ("", ".svc"):
                 continue
-            target = Ref(*SERVICE, namespace if dot else ref.namespace, name)
+            target = service_hosts.parse(host, ref.namespace)
             yield RouteBackend(ref, target, int((destination.get("port") or {}).get("number") or 0))
 
 

@@ -8,6 +8,7 @@ from collections.abc import Iterable, Iterator
 from itertools import islice
 from typing import NamedTuple
 
+from ingressctl.api import service_hosts
 from ingressctl.api.kserve import llm_services
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, controller_of, labels_of
@@ -220,8 +221,8 @@ def _check_gateway_api(table: Table, context: CheckContext) -> Iterator[Finding]
 def _list_route_matches(host: VirtualHost, context: CheckContext) -> Iterator[RouteMatch]:
     entry, name = host.entries[0], host.hosts[0]
     if entry == MESH:
-        service = "/".join(reversed(name.split(".")[:2]))
-        entry, name = ":".join((f"Service {service}", *map(str, host.ports))), "*"
+        service, namespace, _ = service_hosts.split(name)
+        entry, name = ":".join((f"Service {namespace}/{service}", *map(str, host.ports))), "*"
     for rule, match in rule_coverage.list_applicable(host):
         obj = context.snapshot.get(rule.source) or {}
         is_grouped = llm_services.GROUP_LABEL in labels_of(obj)

@@ -2,6 +2,7 @@
 
 from collections.abc import Iterable, Iterator
 
+from ingressctl.api import service_hosts
 from ingressctl.api.kserve.config import configmaps
 from ingressctl.api.refs import Ref, annotations_of, is_alias
 from ingressctl.core import naming
@@ -179,10 +180,8 @@ def _find_gateway(target: Service, context: CheckContext, local: dict[str, str])
 
 def _may_be_served(request: Request, context: CheckContext) -> bool:
     """Return whether the host has a route, or is an in-cluster name that Knative may serve."""
-    short = request.bare_host.removesuffix(f".{context.settings.cluster_domain}").removesuffix(
-        ".svc"
-    )
-    return context.snapshot.has_any(KNATIVE_SERVICE, short.partition(".")[2]) or any(
+    service = service_hosts.parse_local(request.bare_host, context.settings.cluster_domain)
+    return bool(service and context.snapshot.has_any(KNATIVE_SERVICE, service.namespace)) or any(
         next(route_tables.load(name, context).candidates(request), None) for name in _PROVIDERS
     )
 

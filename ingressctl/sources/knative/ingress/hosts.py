@@ -206,7 +206,8 @@ def _get_namespace(host: str, reader: Reader, *, is_local: bool) -> str:
     for suffix in (f".svc.{reader.settings.cluster_domain}", ".svc"):
         if host.endswith(suffix):
             return host.removesuffix(suffix).rpartition(".")[2]
-    return host.partition(".")[2] if is_local and host.count(".") == 1 else ""
+    _, namespace, rest = service_hosts.split(host)
+    return namespace if is_local and not rest else ""
 
 
 def _report_denied(host: str, rule: Rule, owner: Ref, reader: Reader) -> problems.Problem:
@@ -257,8 +258,8 @@ def _find_shadowed_service(host: str, ingress: KIngress, reader: Reader) -> Ref 
 
     Gateways serve public hosts inside the cluster too, where ``name.ns`` names a Service.
     """
-    name, _, namespace = host.lower().partition(".")
-    if "." in namespace or namespace in ("", ingress.namespace):
+    name, namespace, rest = service_hosts.split(host.lower())
+    if rest or namespace in ("", ingress.namespace):
         return None
     service = Ref(*kinds.SERVICE, namespace, name)
     return service if reader.exists(service) else None

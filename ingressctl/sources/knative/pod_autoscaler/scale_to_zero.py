@@ -11,6 +11,7 @@ from ingressctl.api.formats.go import go_values
 from ingressctl.api.knative import deployment_config, keys, ports
 from ingressctl.api.kserve.config.configmaps import ConfigError
 from ingressctl.api.refs import Raw, annotations_of
+from ingressctl.core import naming
 from ingressctl.core.results.probes import ProbeRequest
 from ingressctl.core.results.scaling import Decision
 from ingressctl.core.status import conditions
@@ -89,7 +90,7 @@ def _is_activator_in_path(state: AutoscalerReconciliation, sks: Raw) -> bool:
 
 def _build_probes(state: AutoscalerReconciliation, service: str) -> tuple[ProbeRequest, ...]:
     port = ports.get_serving_port(state.spec.get("protocolType") or "")
-    host = f"{service}.{state.namespace}.svc.{state.reader.settings.cluster_domain}"
+    host = naming.internal_host(service, state.namespace, state.reader.settings.cluster_domain)
     return tuple(
         ProbeRequest(
             "activator",

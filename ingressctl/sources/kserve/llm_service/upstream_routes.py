@@ -3,8 +3,10 @@
 from collections import defaultdict
 from collections.abc import Iterator, Mapping, Sequence
 
+from ingressctl.api import service_hosts
 from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.refs import Raw, Ref, controller_ref, ref_of
+from ingressctl.core import naming
 from ingressctl.core.kinds import (
     HTTP_PROXY,
     HTTP_ROUTE,
@@ -72,8 +74,8 @@ def _iter_backends(obj: Raw) -> Iterator[Ref]:
     paths = ("externalName",) if _is_alias(obj) else _BACKEND_PATHS.get(ref.group_kind, ())
     for path in paths:
         for host in _iter_texts(spec, path.split(".")):
-            name, namespace, suffix, *_ = (*host.split("."), "", "")
-            if suffix in ("", "svc"):
+            name, namespace, rest = service_hosts.split(host)
+            if not rest or naming.is_service_host(host):
                 yield Ref(*SERVICE, namespace or ref.namespace, name)
 
 

@@ -3,6 +3,7 @@
 from datetime import datetime
 from typing import get_args
 
+from ingressctl.api import service_hosts
 from ingressctl.api.calls import list_calls
 from ingressctl.api.formats.mappings import get_text
 from ingressctl.api.formats.timestamps import parse_timestamp
@@ -38,11 +39,11 @@ def is_in_transformer(obj: Raw, service: InferenceService) -> bool:
 def read_target(service: InferenceService, reader: Reader) -> str:
     """Return the host of the gateway or of the version to which the alias leads, or ""."""
     host = get_text(find(service, reader), "spec", "externalName")
-    name, _, domain = host.partition(".")
+    name, namespace, rest = service_hosts.split(host)
     if name != f"{service.name}{CLUSTER_IP_SUFFIX}":
         return host
     app = get_text(reader.get(parse_service(host, "")), "spec", "selector", "app")
-    return f"{app.removeprefix(APP_PREFIX) or name}.{domain}"
+    return f"{app.removeprefix(APP_PREFIX) or name}.{namespace}{rest}"
 
 
 def read_gateway_host(service: InferenceService, reader: Reader) -> str:

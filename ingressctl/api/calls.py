@@ -5,12 +5,11 @@ may be malformed. `core.calls.backends` says whose address a call's target is, a
 `core.calls.callers` finds the calls to an address.
 """
 
-import json
 from collections.abc import Iterable, Iterator
 from typing import Literal
 
 from ingressctl.api import containers, service_hosts
-from ingressctl.api.formats.mappings import get_list, get_mapping, get_text, list_items
+from ingressctl.api.formats.mappings import get_list, get_mapping, get_text, list_items, parse_json
 from ingressctl.api.formats.network import urls
 from ingressctl.api.kinds import (
     CONFIG_MAP,
@@ -122,7 +121,7 @@ def _read_component(kind: CallerKind, ref: Ref, spec: Raw) -> Call:
 
 def _read_headers(container: Raw) -> tuple[str, ...]:
     text = containers.get_variable(container, containers.HEADERS_VARIABLE) or ""
-    patterns = _parse_json(text) if text.lstrip().startswith('["') else None
+    patterns = parse_json(text) if text.lstrip().startswith('["') else None
     return _list_texts(patterns if isinstance(patterns, list) else text.split(","))
 
 
@@ -178,14 +177,7 @@ def _build_call(kind: CallerKind, ref: Ref, address: str) -> Call:
 
 
 def _parse_graph(text: str) -> Raw:
-    return get_mapping(_parse_json(text))
-
-
-def _parse_json(text: str) -> object:
-    try:
-        return json.loads(text)
-    except ValueError, RecursionError:
-        return None
+    return get_mapping(parse_json(text))
 
 
 def _list_texts(values: Iterable[object]) -> tuple[str, ...]:

@@ -4,7 +4,7 @@ import re
 import shlex
 from collections.abc import Iterable, Iterator, Sequence
 
-from ingressctl.api.formats.mappings import get_list, get_text, list_items
+from ingressctl.api.formats.mappings import get_list, get_mapping, get_text, list_items
 from ingressctl.api.refs import Raw
 
 PREDICTOR_HOST = "--predictor_host"
@@ -78,3 +78,9 @@ def _expand(value: str, container: Raw) -> str:
     return _VARIABLE.sub(
         lambda found: get_variable(container, found[1] or found[2] or found[3]) or found[0], value
     )
+
+
+def get_image(deployment: Raw, name: str) -> str:
+    """Return the image of a Deployment's container, or "" if it has none of that name."""
+    listed = list_items(get_mapping(deployment, "spec", "template", "spec"), "containers")
+    return next((get_text(item, "image") for item in listed if item.get("name") == name), "")

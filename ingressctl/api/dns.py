@@ -56,11 +56,15 @@ def fqdn_fault(host: str) -> str:
 
 def is_address(host: str) -> bool:
     """Return whether a host is an IP address instead of a name."""
+    return parse_address(host) is not None
+
+
+def parse_address(host: str) -> ipaddress.IPv4Address | ipaddress.IPv6Address | None:
+    """Return the IP address that a host spells, or None if it is a name."""
     try:
-        ipaddress.ip_address(host)
+        return ipaddress.ip_address(host)
     except ValueError:
-        return False
-    return True
+        return None
 
 
 def cut(name: str, limit: int = LABEL_LIMIT) -> str:

@@ -166,6 +166,15 @@ class Owner(NamedTuple):
             and group_of(owner.get("apiVersion") or "") == self.ref.group
         )
 
+    def build_child_metadata(self, name: str, **maps: Mapping[str, str]) -> dict[str, Any]:
+        """Return a child's metadata, with its `labels` and `annotations` unless they are empty."""
+        return {
+            "name": name,
+            "namespace": self.ref.namespace,
+            **{field: dict(values) for field, values in maps.items() if values},
+            "ownerReferences": [self.reference()],
+        }
+
     def reference(self) -> dict[str, Any]:
         """Return the owner reference to set on a child object."""
         return {

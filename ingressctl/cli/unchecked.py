@@ -4,6 +4,7 @@ import os.path
 from collections.abc import Iterable, Iterator, Sequence
 from functools import partial
 
+from ingressctl.api.formats.mappings import group_by
 from ingressctl.api.kserve import inferenceservices, kserve_controller
 from ingressctl.api.kserve.config import configmaps
 from ingressctl.api.records import replace
@@ -183,10 +184,7 @@ def _iter_shadowed(context: CommandContext) -> Iterator[ObjectChange]:
 def group_definitions(files: LoadedManifests, namespace: str) -> dict[Ref, list[Document]]:
     """Return the definitions of each object. The last one is used."""
     documents = overlay.default_namespaces((*files.shadowed, *files.documents), namespace=namespace)
-    groups: dict[Ref, list[Document]] = {}
-    for item in documents:
-        groups.setdefault(ref_of(item.obj), []).append(item)
-    return groups
+    return group_by(documents, lambda item: ref_of(item.obj))
 
 
 def _has_unknown_routes(snapshot: Snapshot, context: CommandContext, service: Raw) -> bool:

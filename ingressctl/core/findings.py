@@ -64,3 +64,8 @@ def is_harmful(finding: Finding) -> bool:
 def is_warning_or_error(finding: Finding) -> bool:
     """Return whether the finding is severe enough to print in quiet mode."""
     return get_level(finding) != "info"
+
+
+def format_with_help(finding: Finding) -> str:
+    """Return the message and the remedy in one line, for an Event, a condition or a log."""
+    return f"{format_message(finding)}; {format_help(finding)}"

@@ -14,6 +14,7 @@ from ingressctl.api.calls import DECLARING_KINDS, Call, CallIndex
 from ingressctl.api.formats.go.budget import Budget
 from ingressctl.api.kinds import CONFIG_MAP, INFERENCE_SERVICE
 from ingressctl.api.kserve.derived_names import ALIAS_SUFFIX
+from ingressctl.api.kserve.kserve_controller import CONFIG_NAME
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Kind as Kind  # noqa: PLC0414 - re-exported for users of Snapshot
 from ingressctl.api.refs import (
@@ -522,6 +523,10 @@ class Reader:
         value = ((obj or {}).get("data") or {}).get(key)
         self.lookups[Lookup("config", (namespace, name, key), value is not None)] = None
         return value if value is None or isinstance(value, str) else str(value)
+
+    def kserve_config(self, key: str) -> str | None:
+        """Call `config` for a key of KServe's ConfigMap."""
+        return self.config(self.settings.config_namespace, CONFIG_NAME, key)
 
     def claims(self, host: str) -> tuple[Claim, ...]:
         """Return the claims on `host`, with the winner first, and record the lookup."""

@@ -9,6 +9,7 @@ from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Literal, NamedTuple
 
+from ingressctl.api.formats.mappings import group_by
 from ingressctl.api.records import Record, replace
 from ingressctl.api.refs import Ref
 from ingressctl.core import naming
@@ -96,10 +97,7 @@ class _Effect(NamedTuple):
 
 def group_by_owner(traffic: TrafficReport) -> dict[Ref, list[TrafficChange]]:
     """Return the changes of each object that a user wrote."""
-    owners: dict[Ref, list[TrafficChange]] = {}
-    for change in traffic.changes:
-        owners.setdefault(traffic.after.find_owner(change.owner), []).append(change)
-    return owners
+    return group_by(traffic.changes, lambda change: traffic.after.find_owner(change.owner))
 
 
 def build(

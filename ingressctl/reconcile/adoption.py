@@ -110,7 +110,7 @@ def wait_for_owner(obj: Raw, reader: Reader) -> Outcome | None:
         return None
     label = _LABELINGS[missing.group_kind].label
     finding = Finding.of(codes.OWNER_NOT_RESTORED, ref, owner=str(missing), label=label)
-    message = f"{findings.format_message(finding)}; {findings.format_help(finding)}"
+    message = findings.format_with_help(finding)
     events = (Event("Warning", "OwnerNotRestored", message),)
     if missing.group_kind == _DOMAIN_MAPPING:
         return Outcome(keep=PRUNE_PUBLIC, findings=(finding,), events=events, is_fallback=True)

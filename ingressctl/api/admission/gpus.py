@@ -1,8 +1,8 @@
 """GPU resource types allowed in a multi-node predictor."""
 
-import json
 from collections.abc import Mapping
 
+from ingressctl.api.formats.mappings import parse_json
 from ingressctl.api.kserve.models.pods import Resources
 
 ANNOTATION = "serving.kserve.io/gpu-resource-types"
@@ -21,10 +21,7 @@ def has_unknown(resources: Resources | None, annotations: Mapping[str, str] | No
 
 def _parse_custom_types(annotations: Mapping[str, str]) -> frozenset[str]:
     """Return the GPU types listed in the annotation. Ignore anything but a JSON list."""
-    try:
-        added = json.loads(annotations.get(ANNOTATION, "[]"))
-    except ValueError, RecursionError:
-        return frozenset()
+    added = parse_json(annotations.get(ANNOTATION, "[]"))
     if not isinstance(added, list):
         return frozenset()
     return frozenset(name for name in added if isinstance(name, str))

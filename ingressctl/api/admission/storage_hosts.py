@@ -5,8 +5,9 @@ the host, which no offline check can predict.
 """
 
 import re
-from ipaddress import IPv6Address, ip_address, ip_network
+from ipaddress import IPv6Address, ip_network
 
+from ingressctl.api import dns
 from ingressctl.api.formats.messages import masking
 
 REMEDY = "move the model to object storage, a claim, an image or a public host"
@@ -54,9 +55,7 @@ def is_internal(uri: str) -> bool:
     host = parts["host"].strip("[]").removesuffix(".")
     if not host or host in _INTERNAL_NAMES or host.endswith(_INTERNAL_SUFFIXES):
         return True
-    try:
-        address = ip_address(host)
-    except ValueError:
+    if (address := dns.parse_address(host)) is None:
         return _DISGUISED_ADDRESS.fullmatch(host) is not None
     if isinstance(address, IPv6Address):
         address = address.ipv4_mapped or address

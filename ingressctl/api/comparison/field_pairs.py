@@ -10,7 +10,7 @@ from typing import Any, NamedTuple
 from ingressctl.api.comparison import formats
 from ingressctl.api.comparison.criteria import Criteria
 from ingressctl.api.comparison.formats import Format
-from ingressctl.api.formats.mappings import get_text
+from ingressctl.api.formats.mappings import get_text, group_by
 
 MAX_DEPTH = 64
 """Values that are nested more deeply are compared as a whole."""
@@ -116,9 +116,7 @@ class FieldPairs:
 
     def _walk_outputs(self, old: list[Any], new: list[Any], scope: Scope) -> Iterator[Pair]:
         """Pair V2 outputs by name, as clients select them."""
-        by_name: dict[str, list[Any]] = {}
-        for tensor in reversed(new):
-            by_name.setdefault(get_text(tensor, "name"), []).append(tensor)
+        by_name = group_by(reversed(new), lambda tensor: get_text(tensor, "name"))
         pairs = [
             (tensor, (by_name.get(get_text(tensor, "name")) or [Absent.VALUE]).pop())
             for tensor in old

@@ -1,6 +1,7 @@
 """Build and read the mappings of JSON objects."""
 
-from collections.abc import Mapping
+import json
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from typing import Any, TypeGuard
 
 from ingressctl.api.refs import MAPPINGS, Raw
@@ -55,3 +56,28 @@ def list_items(parent: object, field: str) -> list[Raw]:
     """Return the mappings in a list field. Users may have edited a stored object."""
     items = parent.get(field) if isinstance(parent, MAPPINGS) else None
     return [item for item in items if isinstance(item, MAPPINGS)] if isinstance(items, list) else []
+
+
+def iter_leaves(value: Any, path: str) -> Iterator[tuple[str, Any]]:
+    """Yield each nested value that is not a mapping, with its dotted path below `path`."""
+    if isinstance(value, dict):
+        for key, item in value.items():
+            yield from iter_leaves(item, f"{path}.{key}")
+    else:
+        yield path, value
+
+
+def group_by[K, T](items: Iterable[T], get_key: Callable[[T], K]) -> dict[K, list[T]]:
+    """Return the items by their key. Both keep the order of their first appearance."""
+    groups: dict[K, list[T]] = {}
+    for item in items:
+        groups.setdefault(get_key(item), []).append(item)
+    return groups
+
+
+def parse_json(text: str | bytes, loads: Callable[[str | bytes], Any] = json.loads) -> Any:
+    """Return the value of a JSON text, or None if it is invalid or nested too deeply."""
+    try:
+        return loads(text)
+    except ValueError, RecursionError:
+        return None

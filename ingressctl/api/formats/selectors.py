@@ -123,3 +123,11 @@ def _parse_requirement(found: re.Match[str]) -> Requirement:
         values = frozenset(value.strip() for value in found["values"].split(","))
         return Requirement(found["key"], values, negated=found["word"] == "notin")
     return Requirement(found["key"], None, negated=False)
+
+
+def convert(fields: object) -> Selector | None:
+    """Return the selector of a LabelSelector's fields, or None if they are invalid."""
+    try:
+        return msgspec.convert(fields, LabelSelector).compile()
+    except msgspec.ValidationError:
+        return None

@@ -8,6 +8,11 @@ def format_timestamp(when: datetime) -> str:
     return when.strftime("%Y-%m-%dT%H:%M:%SZ")
 
 
+def format_log_time(when: datetime) -> str:
+    """Format a UTC time as RFC 3339, in milliseconds."""
+    return when.strftime("%Y-%m-%dT%H:%M:%S.") + f"{when.microsecond // 1000:03d}Z"
+
+
 def parse_timestamp(text: object) -> datetime | None:
     """Parse an RFC 3339 time. Return None if it is missing or malformed."""
     try:

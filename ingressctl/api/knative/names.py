@@ -2,12 +2,11 @@
 
 import hashlib
 import re
-from collections.abc import Iterable, Mapping
-from typing import Any
+from collections.abc import Iterable
 
 from ingressctl.api.dns import LABEL_LIMIT
 from ingressctl.api.formats.mappings import get_list, get_text
-from ingressctl.api.refs import Owner, Raw, ref_of
+from ingressctl.api.refs import Raw, ref_of
 
 CONTOUR_PROBE_DOMAIN = "net-contour.invalid"
 
@@ -24,16 +23,6 @@ def build_child_name(parent: str, suffix: str) -> str:
         return parent[: _PREFIX_LENGTH - len(suffix)] + _digest(parent) + suffix
     name = parent[:_PREFIX_LENGTH] + _digest(parent + suffix) + suffix
     return re.sub(r"[^a-zA-Z0-9]+$", "", name[:LABEL_LIMIT])
-
-
-def build_child_metadata(owner: Owner, name: str, **maps: Mapping[str, str]) -> dict[str, Any]:
-    """Return the metadata of a child, with its `labels` and `annotations` unless they are empty."""
-    return {
-        "name": name,
-        "namespace": owner.ref.namespace,
-        **{field: dict(values) for field, values in maps.items() if values},
-        "ownerReferences": [owner.reference()],
-    }
 
 
 def build_revision_name(configuration: str, generation: int = 1) -> str:

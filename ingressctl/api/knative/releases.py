@@ -11,7 +11,8 @@ error if the running release is known to have it, and otherwise a warning.
 
 import re
 
-from ingressctl.api.formats.mappings import get_mapping, get_text, list_items
+from ingressctl.api.containers import get_image
+from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.refs import Raw, labels_of, ref_of
 
 Version = tuple[int, int, int]
@@ -45,7 +46,7 @@ def read_version(deployment: Raw) -> Version | None:
     """
     if not _is_controller(deployment):
         return None
-    tag = _get_image(deployment).partition("@")[0].rpartition(":")[2]
+    tag = get_image(deployment, CONTROLLER).partition("@")[0].rpartition(":")[2]
     label = labels_of(deployment).get("app.kubernetes.io/version", "")
     found = _VERSION.fullmatch(tag) or _VERSION.fullmatch(label)
     return (int(found[1]), int(found[2]), int(found[3])) if found else None
@@ -64,7 +65,7 @@ def find_unknown_upgrade(before: Raw, after: Raw) -> str:
     if new and new != old:
         return "" if find_nearest(new)[:2] == new[:2] else format_version(new)
     # The same tag or digest in another registry is the same program.
-    images = [_get_image(obj).rpartition("/")[2] for obj in (before, after)]
+    images = [get_image(obj, CONTROLLER).rpartition("/")[2] for obj in (before, after)]
     return "" if images[0] == images[1] else f"from the image {images[1]}"
 
 
@@ -73,9 +74,3 @@ def _is_controller(deployment: Raw) -> bool:
     is_stopped = get_mapping(deployment, "spec").get("replicas") == 0
     is_named = deployment["kind"] == "Deployment" and ref_of(deployment).name == CONTROLLER
     return is_serving and is_named and not is_stopped
-
-
-def _get_image(deployment: Raw) -> str:
-    containers = list_items(get_mapping(deployment, "spec", "template", "spec"), "containers")
-    images = (get_text(item, "image") for item in containers if item.get("name") == CONTROLLER)
-    return next(images, "")

@@ -2,16 +2,20 @@
 
 from collections.abc import Iterable
 
-from ingressctl.api.formats.mappings import get_mapping, get_text, list_items
+from ingressctl.api.containers import get_image
+from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.kserve import releases
 from ingressctl.api.refs import Raw, labels_of, ref_of
 
 NAME = "kserve-controller-manager"
 """The name of its Deployment."""
+CONFIG_NAME = "inferenceservice-config"
+"""The name of its ConfigMap."""
 LABELS = {"control-plane": "kserve-controller-manager"}
 """The labels of its Deployment."""
 FINALIZER = "inferenceservice.finalizers"
 """The finalizer that it adds to every InferenceService. ingressctl never adds it."""
+_CONTAINER = "manager"
 
 
 def is_running(deployment: Raw) -> bool:
@@ -28,7 +32,7 @@ def find_namespace(deployments: Iterable[Raw]) -> str:
 
 def may_change_release(before: Raw, after: Raw) -> bool:
     """Return whether an edit gives the controller an image that may act differently."""
-    if not is_running(after) or _get_image(before) == _get_image(after):
+    if not is_running(after) or get_image(before, _CONTAINER) == get_image(after, _CONTAINER):
         return False
     old, new = read_version(before), read_version(after)
     return not (old and new) or is_upgrade(old, new)
@@ -44,13 +48,6 @@ def is_unknown(version: str) -> bool:
     return releases.is_too_new(version) or releases.is_too_old(version)
 
 
-def _get_image(deployment: Raw) -> str:
-    containers = list_items(get_mapping(deployment, "spec", "template", "spec"), "containers")
-    return next(
-        (get_text(item, "image") for item in containers if item.get("name") == "manager"), ""
-    )
-
-
 def read_version(deployment: Raw) -> str:
     """Return the release in the image tag of the controller's Deployment, or else "".
 
@@ -58,7 +55,7 @@ def read_version(deployment: Raw) -> str:
     """
     if not is_running(deployment):
         return ""
-    repository, _, tag = _get_image(deployment).partition("@")[0].rpartition(":")
+    repository, _, tag = get_image(deployment, _CONTAINER).partition("@")[0].rpartition(":")
     is_upstream = f"/{repository}".endswith("/kserve/kserve-controller")
     if is_upstream and tag in ("latest", releases.DEVELOPMENT):
         return releases.DEVELOPMENT

@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING, Any, TextIO
 
 import orjson
 
+from ingressctl.api.formats.mappings import group_by
 from ingressctl.api.formats.messages import field_paths, manual_pages, terminal_text
 from ingressctl.api.formats.messages.spelling import format_list
 from ingressctl.api.records import Record
@@ -321,9 +322,7 @@ def _group_notices(notes: Iterable[Diagnostic], *, lists_all: bool) -> Iterator[
 
     The line names each location that has a model, or else the first one, and counts the others.
     """
-    groups: dict[tuple[str, str], list[Diagnostic]] = {}
-    for note in dict.fromkeys(notes):
-        groups.setdefault((note.text, note.remedy), []).append(note)
+    groups = group_by(dict.fromkeys(notes), lambda note: (note.text, note.remedy))
     for (text, remedy), group in groups.items():
         named = group if lists_all else [note for note in group if note.has_model] or group[:1]
         places = (

@@ -4,6 +4,7 @@ import math
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 
+from ingressctl.api.formats.mappings import group_by
 from ingressctl.api.records import replace
 from ingressctl.cli.output.console import Colorizer, finding_to_json, pluralize
 from ingressctl.core.results.outcome import Finding
@@ -47,9 +48,7 @@ def get_title(change: TrafficChange) -> str:
 
 def group_by_title(changes: Iterable[TrafficChange]) -> dict[str, list[TrafficChange]]:
     """Group changes by their titles, with the most serious kind first."""
-    grouped: dict[str, list[TrafficChange]] = {}
-    for change in changes:
-        grouped.setdefault(get_title(change), []).append(change)
+    grouped = group_by(changes, get_title)
     return {title: grouped[title] for title in ORDERED_TITLES if title in grouped}
 
 

@@ -114,11 +114,6 @@ class ClusterCache:
         pending = (kind for (kind, _), state in self._states.items() if state in _UNSYNCED_STATES)
         return tuple(sorted({f"{name}.{group}" if group else name for group, name in pending}))
 
-    @property
-    def states(self) -> Mapping[tuple[Kind, str], InformerState]:
-        """The informers' states by kind and namespace."""
-        return self._states
-
     def has_complete_lists(self, kinds: Container[Kind]) -> bool:
         """Return whether these kinds are completely listed in all but isolated namespaces."""
         return not any(scope[:2] in kinds for scope in self.incomplete - self.isolated)

@@ -5,7 +5,7 @@ from collections.abc import Mapping
 import aiohttp
 import orjson
 
-from ingressctl.api.formats.mappings import list_items
+from ingressctl.api.formats.mappings import get_mapping, list_items, parse_json
 
 UNAUTHORIZED, FORBIDDEN, NOT_FOUND, CONFLICT, GONE = 401, 403, 404, 409, 410
 TOO_MANY_REQUESTS = 429
@@ -41,11 +41,7 @@ def parse_response(
     status: int, headers: Mapping[str, str], data: bytes, phrase: str
 ) -> ApiStatusError:
     """Build the error for a response, using `phrase` if the body is not a Status."""
-    try:
-        body = orjson.loads(data)
-    except orjson.JSONDecodeError:
-        body = {}
-    fields = body if isinstance(body, dict) else {}
+    fields = get_mapping(parse_json(data, orjson.loads))
     causes = list_items(fields.get("details"), "causes")
     is_terminating = any(cause.get("reason") == NAMESPACE_TERMINATING for cause in causes)
     return ApiStatusError(

@@ -6,7 +6,7 @@ from collections.abc import Mapping
 from functools import partial
 
 from ingressctl.api.refs import Raw
-from ingressctl.cluster.client import codec, retries
+from ingressctl.cluster.client import retries
 from ingressctl.cluster.client.api_errors import FORBIDDEN, GONE, ApiStatusError
 from ingressctl.cluster.client.rest import RestClient
 from ingressctl.core.kinds import Resource
@@ -62,24 +62,13 @@ class ApiReader:
         """List a kind and return the resourceVersion to watch from. Raises ApiStatusError."""
         selectors = {"fieldSelector": field_selector, "labelSelector": label_selector}
         query = {name: value for name, value in selectors.items() if value}
-        items, resource_version = await self._list(resource.path(version, namespace), query)
-        type_meta = {"apiVersion": resource.api_version(version), "kind": resource.kind}
-        return [{**type_meta, **item} for item in items], resource_version
-
-    async def _list(self, path: str, query: Mapping[str, str]) -> tuple[list[Raw], str]:
-        """Fetch all pages, restarting once if the continue token expires."""
+        fetch = partial(self.client.list_objects, resource, version, namespace, query)
         try:
-            return await self._fetch_pages(path, query)
+            return await fetch(retry=self._retry)
         except ApiStatusError as error:
             if error.status != GONE:
                 raise
-            return await self._fetch_pages(path, query)
-
-    async def _fetch_pages(self, path: str, query: Mapping[str, str]) -> tuple[list[Raw], str]:
-        stream = self.client.list_pages(path, codec.decode_object, query, retry=self._retry)
-        pages = [page async for page in stream]
-        _, resource_version = pages[-1]
-        return [item for items, _ in pages for item in items], resource_version
+            return await fetch(retry=self._retry)  # the continue token has expired
 
 
 def list_candidate_versions(

@@ -35,6 +35,7 @@ from ingressctl.cluster.client.connection import (
     reauthenticate,
 )
 from ingressctl.cluster.client.kubeconfig.errors import KubeconfigError
+from ingressctl.core.kinds import Resource
 
 PAGE_SIZE = 500
 APPLY_PATCH = "application/apply-patch+yaml"
@@ -130,6 +131,26 @@ class RestClient:
     async def get(self, path: str, query: Mapping[str, str] | None = None) -> Raw:
         """Get one object. Raises ApiStatusError or TransportError."""
         return await self.send("GET", path, query)
+
+    async def list_objects(
+        self,
+        resource: Resource,
+        version: str,
+        namespace: str,
+        query: Mapping[str, str] | None = None,
+        *,
+        retry: Retry,
+    ) -> tuple[list[Raw], str]:
+        """Return the objects of a namespace ("" for all), and the resourceVersion to watch from.
+
+        Each has its apiVersion and kind, which the items in a list of a built-in kind lack.
+        """
+        type_meta = {"apiVersion": resource.api_version(version), "kind": resource.kind}
+        path = resource.path(version, namespace)
+        pages = [
+            page async for page in self.list_pages(path, codec.decode_object, query, retry=retry)
+        ]
+        return [{**type_meta, **item} for items, _ in pages for item in items], pages[-1][1]
 
     async def list_pages[T](
         self,

@@ -70,7 +70,7 @@ class ServingGate:
         if conflict is None:
             return
         self._metrics.routes.record(conflict.refs[0], (), None, (conflict,))
-        text = f"{findings.format_message(conflict)}; {findings.format_help(conflict)}"
+        text = findings.format_with_help(conflict)
         if conflict != previous:
             keys = {"code": conflict.code, "text": text}
             LOG.error("Knative Serving is already running", extra={"keys": keys})

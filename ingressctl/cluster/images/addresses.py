@@ -7,6 +7,8 @@ import aiohttp
 from aiohttp.abc import AbstractResolver
 from yarl import URL
 
+from ingressctl.api import dns
+
 _PRIVATE_SUFFIXES = (".local", ".localhost", ".svc")
 _NAT64 = ipaddress.IPv6Network("64:ff9b::/96")
 
@@ -62,10 +64,7 @@ async def is_public_by_name(url: URL, resolver: AbstractResolver) -> bool:
 
 def parse(host: str | None) -> ipaddress.IPv4Address | ipaddress.IPv6Address | None:
     """Return the IP address, or None if the host is a name."""
-    try:
-        address = ipaddress.ip_address(host or "")
-    except ValueError:
-        return None
+    address = dns.parse_address(host or "")
     return (isinstance(address, ipaddress.IPv6Address) and address.ipv4_mapped) or address
 
 

@@ -6,7 +6,6 @@ of them appears in an error.
 
 import contextlib
 import hashlib
-import json
 import re
 import urllib.request
 from collections.abc import AsyncIterator, Mapping, Sequence
@@ -19,6 +18,7 @@ from aiohttp.connector import Connection
 from yarl import URL
 
 from ingressctl.api.formats.image_references import DIGEST, ImageReference
+from ingressctl.api.formats.mappings import get_mapping, parse_json
 from ingressctl.cluster.images import addresses
 from ingressctl.cluster.images.addresses import ForbiddenAddressError, PrivateAddressError
 
@@ -151,7 +151,7 @@ class _Lookup:
         if DIGEST.fullmatch(digest):
             return digest
         response = await self._fetch_manifest("GET", url)
-        if "schemaVersion" not in _parse_object(response.body):
+        if "schemaVersion" not in get_mapping(parse_json(response.body)):
             raise RegistryError(f"{self._image.registry} did not send an image manifest")
         return f"sha256:{hashlib.sha256(response.body).hexdigest()}"
 
@@ -190,7 +190,7 @@ class _Lookup:
         response = await self._send(
             "GET", realm, credential, "application/json", only_public=denial.is_public
         )
-        fields = _parse_object(_check_status(response, realm).body)
+        fields = get_mapping(parse_json(_check_status(response, realm).body))
         token = fields.get("token") or fields.get("access_token")
         if not isinstance(token, str) or not _TOKEN.fullmatch(token):
             raise RegistryError(f"{realm.host} did not send a token")
@@ -243,14 +243,6 @@ def _check_target(url: URL, location: str) -> URL:
     if target.scheme != "https" and (target.scheme, target.host) != (url.scheme, url.host):
         raise RegistryError(f"{url.host} refers to a URL that does not use HTTPS")
     return target
-
-
-def _parse_object(body: bytes) -> Mapping[str, object]:
-    try:
-        value = json.loads(body)
-    except ValueError, RecursionError:
-        return {}
-    return value if isinstance(value, dict) else {}
 
 
 def _find_proxy(url: URL) -> str | None:

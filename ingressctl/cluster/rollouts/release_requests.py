@@ -4,7 +4,7 @@ from collections.abc import Collection
 from functools import partial
 
 from ingressctl.api.refs import Kind, Raw, Ref, ref_of
-from ingressctl.cluster.client import api_errors, codec, retries
+from ingressctl.cluster.client import api_errors, retries
 from ingressctl.cluster.client.api_errors import ApiStatusError
 from ingressctl.cluster.client.rest import MERGE_PATCH, RestClient
 from ingressctl.reconcile.resources import kinds
@@ -15,14 +15,13 @@ MANAGER = "ingressctl-release"
 async def list_objects(client: RestClient, kind: Kind, namespaces: Collection[str]) -> list[Raw]:
     """Return the objects of some namespaces, or of all. A missing CRD has none."""
     resource = kinds.BY_IDENTITY[kind]
-    # In a list of a built-in kind, the items have no type.
-    type_meta = {"apiVersion": resource.api_version(resource.versions[0]), "kind": resource.kind}
     found: list[Raw] = []
     try:
         for namespace in namespaces or ("",):
-            path = get_path(Ref(*kind, namespace, "")).removesuffix("/")
-            async for page, _ in client.list_pages(path, codec.decode_object, retry=retries.send):
-                found += ({**type_meta, **item} for item in page)
+            objects, _ = await client.list_objects(
+                resource, resource.versions[0], namespace, retry=retries.send
+            )
+            found += objects
     except ApiStatusError as error:
         if error.status != api_errors.NOT_FOUND:  # KServe or Knative was uninstalled first
             raise

@@ -12,6 +12,7 @@ from typing import Any, Literal
 import orjson
 
 from ingressctl.api.formats.messages import terminal_text
+from ingressctl.api.formats.timestamps import format_log_time
 
 LogFormat = Literal["json", "text"]
 
@@ -71,8 +72,7 @@ class _TextFormatter(logging.Formatter):
 
 
 def _format_time(record: logging.LogRecord) -> str:
-    when = datetime.fromtimestamp(record.created, UTC)
-    return when.strftime("%Y-%m-%dT%H:%M:%S.") + f"{when.microsecond // 1000:03d}Z"
+    return format_log_time(datetime.fromtimestamp(record.created, UTC))
 
 
 def _collect_fields(record: logging.LogRecord, formatter: logging.Formatter) -> dict[str, Any]:

@@ -34,9 +34,8 @@ def restrict_key_server(access: Access, reader: Reader) -> Access:
     uris = [jwt.jwks_uri for jwt in access.jwts if jwt.jwks_uri]
     if not uris:
         return access
-    text = reader.config(reader.settings.config_namespace, configmaps.NAME, "ingress")
     try:
-        servers = configmaps.parse_key_servers(text)
+        servers = configmaps.parse_key_servers(reader.kserve_config("ingress"))
     except configmaps.ConfigError:
         servers = ()
     uri = next((uri for uri in uris if not key_servers.is_allowed(uri, servers)), "")

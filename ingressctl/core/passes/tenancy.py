@@ -102,9 +102,8 @@ def _load_model_host(reader: Reader) -> str:
 
 
 def _load_shared_hosts(reader: Reader) -> frozenset[str]:
-    text = reader.config(reader.settings.config_namespace, configmaps.NAME, "ingress")
     try:
-        config = configmaps.parse_ingress(text, gateway_optional=True)
+        config = configmaps.parse_ingress(reader.kserve_config("ingress"), gateway_optional=True)
     except configmaps.ConfigError:
         return frozenset()
     if not config.pathTemplate:

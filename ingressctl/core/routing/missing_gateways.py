@@ -74,7 +74,7 @@ def _get_host(target: Target, reader: Reader) -> str:
 
 
 def _find_settings(value: str, reader: Reader) -> list[str]:
-    text = reader.config(reader.settings.config_namespace, configmaps.NAME, "ingress")
+    text = reader.kserve_config("ingress")
     try:
         ingress = configmaps.parse_ingress(text, gateway_optional=True) if text else None
     except configmaps.ConfigError:  # has its own finding

@@ -12,8 +12,9 @@ from typing import Any
 
 import msgspec
 
+from ingressctl.api.formats import selectors
 from ingressctl.api.formats.mappings import get_list, get_mapping
-from ingressctl.api.formats.selectors import LabelSelector, Requirement, Selector
+from ingressctl.api.formats.selectors import Requirement, Selector
 from ingressctl.api.records import Record
 from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.core.routing.selector_index import Matches, SelectorIndex, iter_positions
@@ -165,10 +166,8 @@ def read_policy(obj: Raw, direction: str) -> Policy | None:
 
 def compile_selector(selector: Any) -> Selector:
     """Return a label selector. Whether an invalid one matches is never known."""
-    try:
-        return msgspec.convert(selector or {}, LabelSelector).compile()
-    except msgspec.ValidationError:
-        return _UNKNOWABLE
+    compiled = selectors.convert(selector or {})
+    return _UNKNOWABLE if compiled is None else compiled
 
 
 def is_injected_label(key: str) -> bool:

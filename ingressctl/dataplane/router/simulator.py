@@ -11,12 +11,13 @@ import re
 from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass, field
 from http import HTTPStatus
-from typing import Any, Literal
+from typing import Literal
 
 import msgspec
 import orjson
 
 from ingressctl.api import service_hosts
+from ingressctl.api.formats.mappings import get_mapping, parse_json
 from ingressctl.api.kserve.inferencegraphs import Spec
 from ingressctl.api.records import Record, replace
 from ingressctl.core.compat.differences import Compat
@@ -325,13 +326,10 @@ def _redact_headers(headers: Headers, login: bytes) -> Iterator[tuple[str, str]]
 def _imitate_model(target: Target, body: bytes) -> bytes:
     """Echo v1 instances as predictions or v2 inputs as outputs, or name the service."""
     name = service_hosts.get_name(target.host)
-    try:
-        request: Any = orjson.loads(body)
-    except orjson.JSONDecodeError:
-        request = None
-    if isinstance(request, dict) and isinstance(request.get("instances"), list):
+    request = get_mapping(parse_json(body, orjson.loads))
+    if isinstance(request.get("instances"), list):
         return orjson.dumps({"predictions": request["instances"]})
-    if isinstance(request, dict) and isinstance(request.get("inputs"), list):
+    if isinstance(request.get("inputs"), list):
         return orjson.dumps({"model_name": name, "outputs": request["inputs"]})
     return orjson.dumps({"service": name})
 

@@ -137,8 +137,7 @@ def _was_served(caller: Raw, call: Target) -> bool:
 def _list_gateways(graph: Raw, reader: Reader) -> Sequence[str]:
     """Return the public gateways that would serve the graph."""
     with suppress(ConfigError):  # no route is written then
-        text = reader.config(reader.settings.config_namespace, configmaps.NAME, "ingress")
-        ingress = configmaps.parse_ingress(text, gateway_optional=True)
+        ingress = configmaps.parse_ingress(reader.kserve_config("ingress"), gateway_optional=True)
         mode = privacy_signs.get_mode(graph, reader)
         provider = installed.select_provider(mode, ingress, reader)
         default = gateway_choice.list_default(provider, mode, ingress, reader)
@@ -214,8 +213,8 @@ def has_local_domain(obj: Raw, reader: Reader) -> bool:
     with suppress(ConfigError):
         if privacy_signs.is_in_knative_mode(obj, reader) or kind_of(obj) == KNATIVE_SERVICE:
             return knative_hosts.is_local(get_mapping(obj, "metadata", "labels"), reader=reader)
-        text = reader.config(reader.settings.config_namespace, configmaps.NAME, "ingress")
-        domain = configmaps.parse_ingress(text, gateway_optional=True).ingressDomain
+        ingress = configmaps.parse_ingress(reader.kserve_config("ingress"), gateway_optional=True)
+        domain = ingress.ingressDomain
         return domain in ("svc.cluster.local", f"svc.{reader.settings.cluster_domain}")
     return False
 

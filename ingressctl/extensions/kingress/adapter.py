@@ -36,8 +36,8 @@ class LoadBalancer(Value, frozen=True):
 class Probe(Value, frozen=True):
     """Hosts that every pod of a gateway must serve before the KIngress is Ready.
 
-    The pods are the ready endpoints of `service`. `port` is a port of that Service, unless
-    `is_pod_port` is set. A gateway without a Service is probed at `addresses` instead.
+    The pods are the ready endpoints of `service`. `port` is a port of that Service. A gateway
+    without a Service is probed at `addresses` instead.
     """
 
     hosts: tuple[str, ...]
@@ -51,7 +51,6 @@ class Probe(Value, frozen=True):
     version: str = ""
     """The expected value of the hash header. The default is the hash of the KIngress."""
     addresses: tuple[str, ...] = ()
-    is_pod_port: bool = False
     accepts_redirect: bool = False
     """Whether a redirect to HTTPS passes, for hosts that cannot be probed in any other way."""
     proxy_protocol: bool = False

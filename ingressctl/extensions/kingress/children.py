@@ -1,7 +1,6 @@
 """Find, keep and name the objects that a KIngress owns."""
 
 from ingressctl.api.knative.ingresses import KIngress
-from ingressctl.api.knative.names import build_child_metadata
 from ingressctl.api.refs import Kind, Raw, annotations_of, kind_of, labels_of, ref_of
 from ingressctl.core.snapshot import Reader
 
@@ -13,8 +12,7 @@ def list_stored(ingress: KIngress, kind: Kind, reader: Reader) -> list[Raw]:
 
 def retain(ingress: KIngress, stored: Raw) -> Raw:
     """Return the desired state that leaves a stored object as it is."""
-    metadata = build_child_metadata(
-        ingress.owner,
+    metadata = ingress.owner.build_child_metadata(
         ref_of(stored).name,
         labels=labels_of(stored),
         annotations=annotations_of(stored),

@@ -117,8 +117,7 @@ def load_settings(reader: Reader) -> ModelHost | None:
 
 
 def _parse_settings(reader: Reader) -> ModelHost | None:
-    text = reader.config(reader.settings.config_namespace, configmaps.NAME, "ingress")
-    config = configmaps.parse_ingress(text, gateway_optional=True)
+    config = configmaps.parse_ingress(reader.kserve_config("ingress"), gateway_optional=True)
     if not config.modelHost:
         return None
     # The built-in gateway stands for all of these, whichever of them a member's own routes name.

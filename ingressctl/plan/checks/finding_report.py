@@ -9,6 +9,7 @@ from collections.abc import Iterable, Iterator, Mapping
 from typing import TYPE_CHECKING, Literal
 
 from ingressctl.api.annotations import keys
+from ingressctl.api.formats.mappings import group_by
 from ingressctl.api.records import Record, replace
 from ingressctl.api.refs import Ref, annotations_of, ref_of
 from ingressctl.core import finding_facts
@@ -81,9 +82,7 @@ def apply_suppressions(
     findings: Iterable[Finding], ignores: Iterable[Suppression], *, report_unused: bool
 ) -> tuple[Finding, ...]:
     """Drop suppressed findings, and optionally report unused suppressions."""
-    by_code: dict[str, list[Suppression]] = {}
-    for ignore in ignores:
-        by_code.setdefault(ignore.code, []).append(ignore)
+    by_code = group_by(ignores, lambda ignore: ignore.code)
     used: set[Suppression] = set()
     kept: list[Finding] = []
     for finding in findings:
@@ -145,9 +144,7 @@ def group_findings(findings: Iterable[Finding]) -> tuple[FindingGroup, ...]:
 
     An invalid template is then reported once, however many services it affects.
     """
-    groups: dict[tuple[str, str], list[Finding]] = {}
-    for finding in findings:
-        groups.setdefault((finding.code, _get_topic(finding)), []).append(finding)
+    groups = group_by(findings, lambda finding: (finding.code, _get_topic(finding)))
     return tuple(_build_group(group) for group in groups.values())
 
 

@@ -2,6 +2,7 @@
 
 from collections.abc import Container, Iterable, Iterator
 
+from ingressctl.api.formats.mappings import group_by
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.core.results.outcome import Finding
@@ -61,7 +62,4 @@ def select_changed(
 
 
 def _group(documents: Iterable[Document], namespace: str) -> dict[Ref, list[Raw]]:
-    definitions: dict[Ref, list[Raw]] = {}
-    for document in overlay.default_namespaces(documents, namespace):
-        definitions.setdefault(ref_of(document.obj), []).append(document.obj)
-    return definitions
+    return group_by((item.obj for item in overlay.default_namespaces(documents, namespace)), ref_of)

@@ -8,8 +8,7 @@ from typing import Any, NamedTuple
 
 from ingressctl.api.formats.mappings import get_mapping, list_items
 from ingressctl.api.kserve import rollouts
-from ingressctl.api.kserve.inferenceservices import KIND as INFERENCE_SERVICE
-from ingressctl.api.kserve.inferenceservices import FieldTypeError, InferenceService
+from ingressctl.api.kserve.inferenceservices import InferenceService, parse_lenient
 from ingressctl.api.refs import Raw, kind_of
 from ingressctl.api.traffic import FULL_PERCENT
 from ingressctl.core.control_annotations import is_external
@@ -33,11 +32,8 @@ def list_weights(
     """Return the weights of a service that splits its traffic, or else nothing."""
     if kind_of(obj) == KNATIVE_SERVICE:
         return tuple(_list_target_weights({**obj, "status": status}, snapshot))
-    if kind_of(obj) != INFERENCE_SERVICE or is_external(obj):
-        return ()
-    try:
-        service = InferenceService(obj)
-    except FieldTypeError:
+    service = None if is_external(obj) else parse_lenient(obj)
+    if service is None:
         return ()
     progress = rollouts.parse_progress(get_mapping(status, "annotations"))
     planned = {progress.canary: progress.weight} if progress else {}

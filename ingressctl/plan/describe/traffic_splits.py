@@ -72,8 +72,6 @@ class Share(Record):
     """The name that `ingressctl canary` uses, such as "stable", "blue" or "latest"."""
     backend: str = ""
     """The name of the Service or Revision."""
-    is_unavailable: bool = False
-    """Whether a canary's Deployment is unavailable, and no pod is known to be starting."""
     model: str = ""
     """The backend's model or image, or "" if it is unknown."""
     missing_pods: str = ""
@@ -83,15 +81,6 @@ class Share(Record):
     def is_revision(self) -> bool:
         """Whether the backend is a Knative revision. Only Standard-mode shares have a role."""
         return not self.role
-
-    @property
-    def marker(self) -> str:
-        """The `kn` marker: ``%`` serving, ``+`` ready but idle, ``!`` unready, ``?`` unknown."""
-        if self.state.status == "False" or self.is_unavailable:
-            return "!"
-        if self.state.status != "True":
-            return "?"
-        return "%" if self.served else "+"
 
 
 class TrafficSplit(Record):
@@ -231,27 +220,17 @@ def _list_standard_shares(
         deployment = snapshot.get(Ref(*DEPLOYMENT, service.namespace, name))
         state = ready_state.get_state(deployment or {})
         role = "stable" if name == stable else "canary" if name in canaries else "leaving"
-        is_unavailable = False
         if deployment is not None and state.reason in STARTUP_REASONS:
             tree = owner_chain.build_tree(deployment, snapshot)
             failure = _find_failure(tree)
             has_pods = any(node.ref.group_kind == POD for node in tree.walk())
             if role == "canary":
-                state, is_unavailable = failure or STARTING, not has_pods
+                state = failure or STARTING
             elif has_pods and not failure:
                 state = STARTING
         own_name = backends.get_variant(service.raw, name)
         variant = role if name == stable else own_name or role
-        yield Share(
-            name,
-            percent,
-            served.get(name),
-            state,
-            role,
-            variant=variant,
-            backend=name,
-            is_unavailable=is_unavailable,
-        )
+        yield Share(name, percent, served.get(name), state, role, variant=variant, backend=name)
 
 
 def _is_never_split(service: InferenceService, reader: Reader) -> bool:

@@ -33,7 +33,7 @@ def list_names(reader: Reader, base: Snapshot) -> list[str]:
         for kind in registry.KSERVE:
             for obj in reader.snapshot.list(kind):
                 names += _iter_names(obj, base.get(ref_of(obj)), reader)
-        text = reader.config(reader.settings.config_namespace, configmaps.NAME, "ingress")
+        text = reader.kserve_config("ingress")
         config = configmaps.parse_ingress(text, gateway_optional=True) if text else None
         written = config.model_dump(exclude_defaults=True).keys() if config else set()
         names += (f"ingress.{key}" for key in known_settings.list_ingress_extensions(written))

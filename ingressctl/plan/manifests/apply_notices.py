@@ -1,9 +1,8 @@
 """Name the fields of a model that another writer has set, and that an apply may not reset."""
 
 from collections.abc import Iterator
-from typing import Any
 
-from ingressctl.api.formats.mappings import get_mapping
+from ingressctl.api.formats.mappings import get_mapping, iter_leaves
 from ingressctl.api.formats.messages.spelling import format_list
 from ingressctl.api.refs import Raw, labels_of, ref_of
 from ingressctl.plan.manifests import deployer_habits
@@ -35,10 +34,10 @@ def report(live: Raw, document: Document, merged: Raw) -> Iterator[Diagnostic]:
         text = f"{ref}: assuming that Argo CD adds the label {label} again"
         yield Diagnostic(text, "take the dump with --show-managed-fields", document.origin)
     merge = ThreeWayMerge(live, document.obj)
-    written, result = (dict(_iter_fields(obj.get("spec"))) for obj in (document.obj, merged))
+    written, result = (dict(iter_leaves(obj.get("spec"), "spec")) for obj in (document.obj, merged))
     condition = _CONDITIONS.get(merge.last.method)
     for manager, part in merge.iter_foreign_parts():
-        owned = dict(_iter_fields(get_mapping(part, "spec")))
+        owned = dict(iter_leaves(get_mapping(part, "spec"), "spec"))
         if kept := sorted((owned.keys() & result.keys()) - written.keys()):
             claim = f"the apply keeps {format_list(kept, _MAX_FIELDS)}, set by {manager}"
             text, remedy = f"{ref}: {claim}", _KEPT_REMEDY
@@ -49,11 +48,3 @@ def report(live: Raw, document: Document, merged: Raw) -> Iterator[Diagnostic]:
         if changed and condition:
             text = f"{ref}: assuming that the apply resets {format_list(changed, _MAX_FIELDS)}"
             yield Diagnostic(f"{text}, set by {manager}", condition, document.origin)
-
-
-def _iter_fields(value: Any, path: str = "spec") -> Iterator[tuple[str, Any]]:
-    if isinstance(value, dict):
-        for key, inner in value.items():
-            yield from _iter_fields(inner, f"{path}.{key}")
-    else:
-        yield path, value

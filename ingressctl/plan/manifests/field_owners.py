@@ -6,6 +6,7 @@ from typing import Any, NamedTuple
 
 import orjson
 
+from ingressctl.api.formats.mappings import get_mapping, parse_json
 from ingressctl.api.formats.merge_patch import apply_merge_patch
 from ingressctl.api.refs import Raw
 from ingressctl.core.drift import field_sets, managed_fields
@@ -83,8 +84,4 @@ def _iter_list_keys(fields: Raw, parent: str = "") -> Iterator[tuple[str, tuple[
 
 def _parse_item_key(key: str) -> Raw:
     """Return the fields in a key such as ``k:{"name":"http"}``, or none for any other key."""
-    try:
-        keys = orjson.loads(key[2:]) if key.startswith("k:") else {}
-    except orjson.JSONDecodeError:
-        return {}
-    return keys if isinstance(keys, dict) else {}
+    return get_mapping(parse_json(key[2:], orjson.loads)) if key.startswith("k:") else {}

@@ -6,10 +6,10 @@ release therefore has the values that decide routes, with their defaults.
 
 import json
 import re
-from collections.abc import Iterator, Mapping
+from collections.abc import Mapping
 from typing import Any
 
-from ingressctl.api.formats.mappings import get_mapping, get_text
+from ingressctl.api.formats.mappings import get_mapping, get_text, iter_leaves
 from ingressctl.api.kserve import releases, upstream
 from ingressctl.api.kserve.upstream import ChartValue
 from ingressctl.api.refs import Raw
@@ -114,13 +114,5 @@ def collect_unread_values(release: Release) -> Raw:
     """Return the values of any release that `build_config_map` ignores, by their dotted paths."""
     read = _list_chart_values(read_version(release)).values() if is_kserve(release) else ()
     suffixes = tuple(f".kserve.{source.value}" for source in read)
-    flat = dict(_flatten(release.values, ""))
+    flat = dict(iter_leaves(release.values, ""))
     return {path: flat[path] for path in sorted(flat) if not path.endswith(suffixes)}
-
-
-def _flatten(value: Any, path: str) -> Iterator[tuple[str, Any]]:
-    if isinstance(value, dict):
-        for key, item in value.items():
-            yield from _flatten(item, f"{path}.{key}")
-    else:
-        yield path, value

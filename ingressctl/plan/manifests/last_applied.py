@@ -6,7 +6,7 @@ from typing import Any
 import orjson
 
 from ingressctl.api.deployers import ARGO_CD, FLUX, HELM_PREFIXES
-from ingressctl.api.formats.mappings import get_mapping
+from ingressctl.api.formats.mappings import get_mapping, parse_json
 from ingressctl.api.formats.merge_patch import apply_merge_patch, build_merge_patch
 from ingressctl.api.records import Record
 from ingressctl.api.refs import Raw, annotations_of
@@ -63,10 +63,7 @@ def find(live: Raw, manifest: Raw, owners: FieldOwners) -> LastApply:
 
 def read_applied(live: Raw) -> Raw | None:
     """Return the manifest that client-side apply has recorded."""
-    try:
-        return get_mapping(orjson.loads(annotations_of(live).get(ANNOTATION, ""))) or None
-    except orjson.JSONDecodeError:
-        return None
+    return get_mapping(parse_json(annotations_of(live).get(ANNOTATION, ""), orjson.loads)) or None
 
 
 def record_edit(live: Raw, edited: Raw) -> Raw:

@@ -15,7 +15,6 @@ from ingressctl.plan.manifests import yaml_spans
 from ingressctl.plan.manifests.yaml_spans import Entry, Node
 
 _COMMENT = re.compile(r"(?<!\S)#[^\r\n]*")
-_LINE_END = re.compile(r"\r?\n|\Z")
 
 _Path = tuple[Hashable, ...]
 """The number of a document, and then a string for each key and a tuple for each list item."""
@@ -46,7 +45,11 @@ class _Layout:
     def _walk(self, node: Node, path: _Path) -> Iterator[tuple[_Path, Entry, bool]]:
         """Yield each entry with its path, and whether a comment on its line is about it."""
         if node.kind == "scalar":  # the first line of a block scalar may have a comment
-            start = self.find_line_end(node.start) if node.style in ("|", ">") else node.start
+            start = (
+                yaml_spans.find_line_end(self.text, node.start)
+                if node.style in ("|", ">")
+                else node.start
+            )
             self._scalars.append((start, node.end))
         for entry, step in zip(node.entries, _list_steps(node), strict=True):
             yield (*path, step), entry, not (node.is_flow and self.get_prefix(entry.start).strip())
@@ -69,10 +72,6 @@ class _Layout:
     def get_prefix(self, position: int) -> str:
         """Return the text between the start of a line and a position."""
         return self.text[yaml_spans.find_line_start(self.text, position) : position]
-
-    def find_line_end(self, position: int) -> int:
-        """Return the end of the line that contains a position."""
-        return next(_LINE_END.finditer(self.text, position)).start()
 
 
 def _list_steps(node: Node) -> Sequence[Hashable]:
@@ -103,7 +102,7 @@ def restore(before: str, after: str, removed: Sequence[Range]) -> tuple[str, lis
     present = {
         (owner[0], comment.text) for comment in new.comments if (owner := new.find_owner(comment))
     }
-    full_lines = {new.find_line_end(comment.start) for comment in new.comments}
+    full_lines = {yaml_spans.find_line_end(new.text, comment.start) for comment in new.comments}
     insertions, dropped = [], []
     for comment in old.comments:
         if not any(start <= comment.start < end for start, end in removed):
@@ -133,7 +132,7 @@ def _place(
     comment: _Comment, entry: Entry, new: _Layout, full_lines: set[int], newline: str
 ) -> tuple[int, str]:
     """Put a trailing comment at the end of its entry's line if that is free, or else above it."""
-    end, node = new.find_line_end(entry.start), entry.node
+    end, node = yaml_spans.find_line_end(new.text, entry.start), entry.node
     continues = node.kind == "scalar" and node.end > end and node.style not in ("|", ">")
     if comment.is_trailing and end not in full_lines and not continues:
         full_lines.add(end)

@@ -6,7 +6,6 @@ values are rewritten. The result is parsed again and rejected unless it has the 
 """
 
 import json
-import re
 from collections.abc import Callable
 from typing import Any, NamedTuple
 
@@ -21,7 +20,6 @@ _BOM = b"\xef\xbb\xbf"
 _MERGE_KEY = "<<"
 _MISSING = object()
 """The default of a lookup in which None is a value."""
-_LINE_END = re.compile(r"\r?\n|\Z")
 
 _Kept = dict[int, tuple[Any, Any] | None]
 """The old and new value of each entry that stays, by its index. None leaves its text as it is."""
@@ -204,7 +202,7 @@ class _Editor:
         else:  # take the preceding line break, because the last line may have none
             start = self._find_first_line(node, index)
             start = max(start - (2 if self._text.endswith("\r\n", 0, start) else 1), 0)
-            end = self._find_line_end(entry.node.end)
+            end = yaml_spans.find_line_end(self._text, entry.node.end)
         self._replacements.append((start, end, ""))
 
     def _find_first_line(self, node: Node, index: int) -> int:
@@ -223,7 +221,10 @@ class _Editor:
         if node.is_flow:
             position, separator = last.node.end, ", " if prefix.strip() else f",\n{prefix}"
         else:
-            position, separator = self._find_line_end(last.node.end), "\n" + " " * len(prefix)
+            position, separator = (
+                yaml_spans.find_line_end(self._text, last.node.end),
+                "\n" + " " * len(prefix),
+            )
         text = separator + self._format_entry(key, value, node, last)
         self._replacements.append((position, position, text))
 
@@ -248,9 +249,6 @@ class _Editor:
 
     def _get_prefix(self, entry: Entry) -> str:
         return self._text[yaml_spans.find_line_start(self._text, entry.start) : entry.start]
-
-    def _find_line_end(self, position: int) -> int:
-        return next(_LINE_END.finditer(self._text, position)).start()
 
 
 def _match_items(old: list[Any], new: list[Any]) -> tuple[_Kept, _Added]:

@@ -10,6 +10,8 @@ from yaml import events
 
 from ingressctl.api.records import Record
 
+_LINE_END = re.compile(r"\r?\n|\Z")
+
 
 @dataclass(slots=True)
 class Node:
@@ -67,6 +69,11 @@ def identify(node: Node) -> Identity:
 def find_line_start(text: str, position: int) -> int:
     """Return the start of the line that contains `position`."""
     return text.rfind("\n", 0, position) + 1
+
+
+def find_line_end(text: str, position: int) -> int:
+    """Return the end of the line that contains `position`, before its line break."""
+    return next(_LINE_END.finditer(text, position)).start()
 
 
 def _build_node(event: Any, stream: Iterator[Any], text: str) -> Node:

@@ -9,6 +9,7 @@ from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any, Literal
 
+from ingressctl.api.formats.mappings import parse_json
 from ingressctl.api.formats.messages import masking
 from ingressctl.api.formats.messages.line_diff import LineMatcher
 from ingressctl.api.records import Record, replace
@@ -174,10 +175,7 @@ def _parse_embedded_json(value: Any) -> dict[str, Any] | None:
     """Parse a string that holds a JSON object, as KServe's ConfigMap values do."""
     if not isinstance(value, str) or not value.lstrip().startswith("{"):
         return None
-    try:
-        parsed = json.loads(value)
-    except ValueError:
-        return None
+    parsed = parse_json(value)
     return parsed if isinstance(parsed, dict) else None
 
 

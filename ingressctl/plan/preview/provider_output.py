@@ -31,6 +31,7 @@ from ingressctl.core.table import Table, TableMatch, TableRule, VirtualHost
 from ingressctl.plan.checks import finding_report, rule_coverage
 from ingressctl.plan.manifests.overlay import Overlay
 from ingressctl.plan.preview import diff
+from ingressctl.plan.preview.predicted_change import get_sort_key
 from ingressctl.plan.routing import knative_ingresses, proxy_routes
 from ingressctl.plan.simulate import engine, prediction
 from ingressctl.providers.envoy import config_dump, snapshot
@@ -87,7 +88,7 @@ def render(
         return _render_xds(overlaid, replace(settings, provider=XDS), now, providers)
     return RenderResult(
         settings.provider,
-        tuple(objects[ref] for ref in sorted(objects, key=_get_sort_key)),
+        tuple(objects[ref] for ref in sorted(objects, key=get_sort_key)),
         tuple(dict.fromkeys(item for result in simulation.steps for item in result.findings)),
         tuple((result.ref, error) for result in simulation.steps for error in result.errors),
         predicted.rejections,
@@ -120,10 +121,6 @@ def _drop_state(obj: Raw) -> Raw:
     kept = ("name", "namespace", "labels", "annotations", "ownerReferences")
     metadata = {key: value for key, value in obj["metadata"].items() if key in kept}
     return {**{key: value for key, value in obj.items() if key != "status"}, "metadata": metadata}
-
-
-def _get_sort_key(ref: Ref) -> tuple[str, str, str]:
-    return (ref.kind, ref.namespace, ref.name)
 
 
 def _render_xds(

@@ -25,7 +25,6 @@ must give this answer:
 Two models with the same name cannot be told apart.
 """
 
-import json
 import re
 from collections.abc import Collection
 from enum import Enum
@@ -34,7 +33,7 @@ from urllib.parse import urljoin, urlsplit
 
 from ingressctl.api.comparison.responses import Response
 from ingressctl.api.formats import server_metrics
-from ingressctl.api.formats.mappings import list_items
+from ingressctl.api.formats.mappings import get_mapping, list_items, parse_json
 from ingressctl.api.knative.ingresses import HASH_HEADER
 from ingressctl.api.records import Record, replace
 from ingressctl.api.refs import Raw
@@ -200,7 +199,7 @@ def observe(request: Request, response: Response, controls: Collection[Signature
 def identify(probe: Probe, response: Response, observed: Observation) -> Observation:
     """Add whether an answer is that of the expected model, as far as its server is known."""
     url, server = probe.url, probe.expected.server
-    body = _parse_object(response)
+    body = get_mapping(parse_json(response.content))
     if observed.outcome is Outcome.CATCH_ALL and server and _is_ready(body, server.model):
         observed = replace(observed, outcome=Outcome.ANSWERED, is_generic=False)
     if observed.outcome is not Outcome.ANSWERED:
@@ -230,15 +229,6 @@ def _find_variant(probe: Probe, response: Response, header: str) -> str:
     if starts := dict(probe.server_starts):
         return starts.get(server_metrics.parse(response.content).started, "")
     return probe.expected.resolve(header)
-
-
-def _parse_object(response: Response) -> Raw:
-    """Return the body if it is a JSON object, and otherwise an empty one."""
-    try:
-        body = json.loads(response.content)
-    except ValueError, RecursionError:
-        return {}
-    return body if isinstance(body, dict) else {}
 
 
 def _is_ready(body: Raw, model: str) -> bool:

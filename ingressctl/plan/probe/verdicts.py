@@ -11,6 +11,7 @@ from collections.abc import Container, Iterable, Iterator, Mapping, Sequence
 from http import HTTPStatus
 from typing import Literal, NamedTuple
 
+from ingressctl.api.formats.mappings import group_by
 from ingressctl.api.refs import Ref
 from ingressctl.core import findings
 from ingressctl.core.results.outcome import Finding
@@ -52,9 +53,7 @@ def judge(
 ) -> list[Result]:
     """Return a result for each probe that was sent, or that should have been."""
     pairs = list(map(Result, plan.probes, observed, strict=False))
-    by_address: dict[Address, list[Result]] = {}
-    for pair in pairs:
-        by_address.setdefault(pair.probe.address, []).append(pair)
+    by_address = group_by(pairs, lambda pair: pair.probe.address)
     judges = {
         address: _AddressJudge(address, own, causes, reader) for address, own in by_address.items()
     }
@@ -128,7 +127,7 @@ class _AddressJudge:
     def __init__(
         self, address: Address, pairs: Sequence[Result], causes: Causes, reader: Reader
     ) -> None:
-        self._address, self._causes, self._reader = address, causes, reader
+        self._address, self._causes = address, causes
         self.is_reachable = any(
             item.status or item.certificate_error or item.needs_certificate for _, item, _ in pairs
         )

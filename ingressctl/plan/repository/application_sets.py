@@ -13,8 +13,7 @@ from fnmatch import fnmatchcase
 from itertools import islice
 from typing import Any, NamedTuple
 
-import msgspec
-
+from ingressctl.api.formats import selectors
 from ingressctl.api.formats.mappings import (
     format_scalar,
     get_list,
@@ -22,7 +21,7 @@ from ingressctl.api.formats.mappings import (
     get_text,
     omit_keys,
 )
-from ingressctl.api.formats.selectors import EVERYTHING, LabelSelector, Selector
+from ingressctl.api.formats.selectors import EVERYTHING, Selector
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw
 from ingressctl.plan.manifests import values
@@ -120,10 +119,7 @@ class Generator:
         """Return a generator's selector, if it is valid and the parameters are known."""
         if any(isinstance(item, dict) for item in self._iter_external(generator, depth=0)):
             return None
-        try:
-            return msgspec.convert(generator.get("selector"), LabelSelector).compile()
-        except msgspec.ValidationError:
-            return None
+        return selectors.convert(generator.get("selector"))
 
     def _iter_external(self, generator: Raw, *, depth: int) -> Iterator[Any]:
         """Yield the settings that select something outside these files, such as clusters."""

@@ -10,6 +10,7 @@ import json
 from collections.abc import Iterable, Mapping
 from typing import Any
 
+from ingressctl.api.formats.mappings import parse_json
 from ingressctl.api.formats.messages import spelling
 from ingressctl.api.knative import config_mistakes
 from ingressctl.api.kserve.config import config_checks, configmaps
@@ -106,10 +107,7 @@ def _apply_override(data: Mapping[str, str], path: str, value: str, text: str) -
     suggestion = "" if key in data else spelling.suggest(key, config_checks.KNOWN_KEYS)
     if suggestion and suggestion != key:
         raise OverrideError(f"{text!r}: unknown key {key}; did you mean {suggestion}?")
-    try:
-        parsed = json.loads(data.get(key) or "{}")
-    except ValueError:
-        parsed = None
+    parsed = parse_json(data.get(key) or "{}")
     if not isinstance(parsed, dict):
         raise OverrideError(f"{text!r}: key {key} does not contain a JSON object")
     _set_field(parsed, fields, value, text)

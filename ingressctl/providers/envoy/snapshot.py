@@ -10,6 +10,7 @@ from itertools import chain
 
 from google.protobuf.message import Message
 
+from ingressctl.api.formats.mappings import group_by
 from ingressctl.api.refs import Ref
 from ingressctl.core.model import Route, Target
 from ingressctl.core.snapshot import Snapshot
@@ -55,9 +56,7 @@ def build_resources(
 ) -> Resources:
     """Return all resources for an Envoy that listens on `port`."""
     builder = SnapshotBuilder(facts or NullResolver(), port=port)
-    by_owner: dict[Ref, list[Route]] = {}
-    for route in owned:
-        by_owner.setdefault(route.owner.ref, []).append(route)
+    by_owner = group_by(owned, lambda route: route.owner.ref)
     builder.update({ref: tuple(found) for ref, found in by_owner.items()})
     return builder.resources
 

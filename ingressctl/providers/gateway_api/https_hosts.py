@@ -27,8 +27,7 @@ def check_readiness(route: Route, reader: Reader) -> Readiness:
     """Return whether the Gateways serve the hosts of the owner's own URL with its scheme."""
     if route.ref.name != route.owner.ref.name or not reader.is_enabled(Switch.READY_REQUIRES_ROUTE):
         return Readiness.accepted()
-    text = reader.config(reader.settings.config_namespace, configmaps.NAME, "ingress")
-    if configmaps.find_url_scheme(text) != "https":
+    if configmaps.find_url_scheme(reader.kserve_config("ingress")) != "https":
         return Readiness.accepted()
     for group in route.groups if route.is_exposed else ():
         public = (host for host in group.hosts if (host.kind, host.reach) == ("exact", "public"))

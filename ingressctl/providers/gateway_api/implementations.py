@@ -52,8 +52,7 @@ def load_configured(entry: str, reader: Reader) -> Implementation:
     """
     if not reader.settings.controller.routes.reads_extensions:
         return gateway_features.BY_NAME[""]
-    text = reader.config(reader.settings.config_namespace, configmaps.NAME, "ingress")
-    config = configmaps.load_gateway_implementation(text)
+    config = configmaps.load_gateway_implementation(reader.kserve_config("ingress"))
     if config is None or not _is_configured(entry, config, reader):
         return gateway_features.BY_NAME[""]
     return gateway_features.BY_NAME[config.gatewayImplementation]

@@ -43,8 +43,7 @@ def check_readiness(route: Route, reader: Reader) -> Readiness:
     if not stored or None in stored:
         return Readiness.accepted()
     servers = [server for obj in filter(None, stored) for server in gateways.list_servers(obj)]
-    config = reader.config(reader.settings.config_namespace, configmaps.NAME, "ingress")
-    is_https = configmaps.find_url_scheme(config) == "https"
+    is_https = configmaps.find_url_scheme(reader.kserve_config("ingress")) == "https"
     problems = [describe((host,), namespace, names, servers, is_https=is_https) for host in hosts]
     if all(problems):
         return Readiness.unready(HOST_NOT_ON_GATEWAY, problems[0], wait=GatewayWait.LISTENER)

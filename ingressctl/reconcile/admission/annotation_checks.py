@@ -63,7 +63,7 @@ def build_events(obj: Raw) -> tuple[Event, ...]:
     """Return a Warning for the first access annotation of a stored object that has no effect."""
     for finding in find_mistakes(obj)[:1]:
         if finding.code == codes.ACCESS_ANNOTATION_MISPLACED:
-            message = f"{findings.format_message(finding)}; {findings.format_help(finding)}"
+            message = findings.format_with_help(finding)
             return (Event("Warning", _EVENT_REASON, f"{finding.path}: {message}"),)
     return ()
 

@@ -27,6 +27,6 @@ def build_events(obj: Raw, snapshot: Snapshot, settings: Settings) -> tuple[Even
     """Return a Warning for the first mistake in a stored object."""
     for mistake in find_mistakes(obj, Reader(snapshot, settings, providers={})):
         if findings.get_level(mistake) == "error":
-            message = f"{findings.format_message(mistake)}; {findings.format_help(mistake)}"
+            message = findings.format_with_help(mistake)
             return (Event("Warning", "VisibilityIgnored", f"{mistake.path}: {message}"),)
     return ()

@@ -1,6 +1,5 @@
 """The inputs that determine every service's hosts, and the stored record of the accepted ones."""
 
-import hashlib
 import json
 import re
 from collections.abc import Mapping
@@ -9,6 +8,8 @@ from contextlib import suppress
 import msgspec
 
 from ingressctl import __version__
+from ingressctl.api.formats.digests import hash_value
+from ingressctl.api.formats.mappings import parse_json
 from ingressctl.api.kserve.config import configmaps
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref
@@ -123,8 +124,7 @@ class Baseline(Value, frozen=True):
 
     def compute_change_id(self, target: RoutingInputs) -> str:
         """Identify the change from this baseline to `target`."""
-        text = msgspec.json.encode((self.revision, self.inputs, target), order="sorted")
-        return hashlib.sha256(text).hexdigest()[:16]
+        return hash_value((self.revision, self.inputs, target))
 
 
 def get_ref(settings: Settings) -> Ref:
@@ -181,8 +181,5 @@ def _normalize(text: str, omit: tuple[str, ...] = ()) -> str:
 
 
 def _parse_object(text: str) -> Mapping[str, object] | None:
-    try:
-        fields = json.loads(text)
-    except ValueError:
-        return None
+    fields = parse_json(text)
     return fields if isinstance(fields, dict) else None

@@ -133,8 +133,7 @@ def collect_annotations(obj: Raw, reader: Reader) -> dict[str, str]:
 
 
 def _load_shared(reader: Reader) -> Mapping[str, str]:
-    text = reader.config(reader.settings.config_namespace, configmaps.NAME, "ingress")
-    return configmaps.find_ingress_annotations(text)
+    return configmaps.find_ingress_annotations(reader.kserve_config("ingress"))
 
 
 def _list_ignored(

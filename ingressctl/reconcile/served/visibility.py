@@ -60,7 +60,7 @@ def make_private(obj: Raw, outcome: Outcome, reader: Reader) -> Outcome:
 
 def _report(outcome: Outcome, reason: Finding) -> Outcome:
     """Report why an object without the label is private. It stays Ready, since pods can call it."""
-    text = f"{findings.format_message(reason)}; {findings.format_help(reason)}"
+    text = findings.format_with_help(reason)
     outcome = replace(outcome, findings=(*outcome.findings, reason))
     if findings.get_level(reason) != "error":  # an error has the Event `VisibilityIgnored`
         outcome = replace(

@@ -13,7 +13,7 @@ from urllib.parse import urlsplit
 import msgspec
 
 from ingressctl.api import limits
-from ingressctl.api.formats.mappings import get_list, get_mapping
+from ingressctl.api.formats.mappings import get_list, get_mapping, group_by
 from ingressctl.api.formats.network import urls
 from ingressctl.api.kserve.inferencegraphs import KIND
 from ingressctl.api.refs import Raw, Ref, kind_of, ref_of
@@ -90,10 +90,7 @@ def iter_peers(
 
 
 def _index_by_first_word(refs: Iterable[Ref]) -> dict[str, list[Ref]]:
-    found: dict[str, list[Ref]] = {}
-    for ref in refs:
-        found.setdefault(ref.name.partition(".")[0].partition("-")[0], []).append(ref)
-    return found
+    return group_by(refs, lambda ref: ref.name.partition(".")[0].partition("-")[0])
 
 
 def _list_hosts(graph: Raw) -> dict[str, None]:

@@ -31,8 +31,9 @@ from ingressctl.api.kserve import modes, releases, upstream
 from ingressctl.api.kserve.config.cors import CorsConfig
 from ingressctl.api.kserve.config.tenants import TenantPolicy
 from ingressctl.api.kserve.inferenceservices import SOURCE_URI_ANNOTATION
+from ingressctl.api.kserve.kserve_controller import CONFIG_NAME
 
-NAME = "inferenceservice-config"
+NAME = CONFIG_NAME
 
 
 def _check_service_name(text: str) -> str:
@@ -323,6 +324,14 @@ def _load_ingress_fields(text: str | None, *names: str) -> IngressConfig:
     return validate(IngressConfig, selected, key="ingress")
 
 
+def _load_valid_fields(text: str | None, *names: str) -> IngressConfig:
+    """Call `_load_ingress_fields`, but return the defaults if one of the fields is invalid."""
+    try:
+        return _load_ingress_fields(text, *names)
+    except ConfigError:
+        return IngressConfig()
+
+
 def validate[C: BaseModel](model: type[C], values: Mapping[str, Any], *, key: str) -> C:
     """Convert a key's decoded JSON to its model. Raises ConfigError."""
     try:
@@ -392,38 +401,26 @@ def parse_key_servers(text: str | None) -> tuple[str, ...]:
 @lru_cache(maxsize=64)
 def find_model_host(text: str | None) -> str:
     """Return the model host in the `ingress` key, or "" if it is unset or unreadable."""
-    try:
-        return _load_ingress_fields(text, "modelHost").modelHost
-    except ConfigError:
-        return ""
+    return _load_valid_fields(text, "modelHost").modelHost
 
 
 @lru_cache(maxsize=64)
 def find_second_hop(text: str | None) -> str:
     """Return the second hop's Service in the `ingress` key, or "" if it is unset or unreadable."""
-    try:
-        return _load_ingress_fields(text, "secondHop").secondHop
-    except ConfigError:
-        return ""
+    return _load_valid_fields(text, "secondHop").secondHop
 
 
 @lru_cache(maxsize=64)
 def find_ingress_annotations(text: str | None) -> Mapping[str, str]:
     """Return `ingressAnnotations` of the `ingress` key, or nothing if it is unreadable."""
-    try:
-        return _load_ingress_fields(text, "ingressAnnotations").ingressAnnotations
-    except ConfigError:
-        return {}
+    return _load_valid_fields(text, "ingressAnnotations").ingressAnnotations
 
 
 @lru_cache(maxsize=64)
 def find_shared_local_gateway(text: str | None) -> str:
     """Return the host of Knative's local gateway if several providers forward to it, or ""."""
     names = ("additionalProviders", "knativeLocalGatewayService", "localGatewayService")
-    try:
-        ingress = _load_ingress_fields(text, *names)
-    except ConfigError:
-        return ""
+    ingress = _load_valid_fields(text, *names)
     host = ingress.knativeLocalGatewayService or ingress.localGatewayService
     return host if ingress.additionalProviders.get("Knative") else ""
 

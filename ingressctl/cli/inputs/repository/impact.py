@@ -9,6 +9,7 @@ import re
 from collections.abc import Iterator
 from itertools import zip_longest
 
+from ingressctl.api.formats.mappings import group_by
 from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.cli.inputs.loaded_manifests import LoadedManifests
 from ingressctl.cli.inputs.repository.reader import Repository
@@ -129,10 +130,7 @@ def _pair_changed(
 
 
 def _group_objects(loaded: LoadedManifests | None) -> dict[Ref, list[Raw]]:
-    objects: dict[Ref, list[Raw]] = {}
-    for item in loaded.documents if loaded else ():
-        objects.setdefault(ref_of(item.obj), []).append(item.obj)
-    return objects
+    return group_by((item.obj for item in loaded.documents), ref_of) if loaded else {}
 
 
 def _iter_model_objects(version: Repository) -> Iterator[Raw]:

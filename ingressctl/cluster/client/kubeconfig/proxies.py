@@ -7,6 +7,7 @@ import re
 import aiohttp
 from yarl import URL
 
+from ingressctl.api import dns
 from ingressctl.cluster.client.kubeconfig.errors import KubeconfigError
 from ingressctl.cluster.client.kubeconfig.socks import SocksConnector
 
@@ -53,7 +54,7 @@ def create_session(proxy: URL | None) -> aiohttp.ClientSession:
 
 def is_loopback(server: URL) -> bool:
     """Return whether the URL names this machine."""
-    address = _parse_address(server.host or "")
+    address = dns.parse_address(server.host or "")
     return address.is_loopback if address else server.host == "localhost"
 
 
@@ -74,7 +75,7 @@ def _is_match(entry: str, server: URL) -> bool:
             return False
         entry = match[1].strip("[]")
     host = server.raw_host or ""
-    if address := _parse_address(host):
+    if address := dns.parse_address(host):
         try:
             return address in ipaddress.ip_network(entry, strict=False)
         except ValueError:
@@ -82,10 +83,3 @@ def _is_match(entry: str, server: URL) -> bool:
     if entry.startswith((".", "*.")):
         return host.endswith(entry.removeprefix("*"))
     return host == entry or host.endswith(f".{entry}")
-
-
-def _parse_address(host: str) -> ipaddress.IPv4Address | ipaddress.IPv6Address | None:
-    try:
-        return ipaddress.ip_address(host)
-    except ValueError:
-        return None

@@ -26,17 +26,11 @@ class StreamSource(Protocol):
 
 
 class BodyStream:
-    """An async iterator of body chunks. A consumer that stops early must call `aclose`.
+    """An async iterator of body chunks. A consumer that stops early must call `aclose`."""
 
-    `length` is the total size in bytes, if known.
-    """
+    __slots__ = ("_chunks", "_done", "_error", "_loop", "_size", "_source", "_waiter")
 
-    __slots__ = ("_chunks", "_done", "_error", "_loop", "_size", "_source", "_waiter", "length")
-
-    def __init__(
-        self, source: StreamSource, loop: asyncio.AbstractEventLoop, *, length: int | None = None
-    ) -> None:
-        self.length = length
+    def __init__(self, source: StreamSource, loop: asyncio.AbstractEventLoop) -> None:
         self._source: StreamSource | None = source
         self._loop = loop
         self._chunks: list[bytes] = []

@@ -14,7 +14,7 @@ from ingressctl.dataplane.http.client.response_parser import (
     ResponseParser,
 )
 from ingressctl.dataplane.http.deadlines import DeadlineTracker
-from ingressctl.dataplane.http.head_cache import HeadCache, get_content_length
+from ingressctl.dataplane.http.head_cache import HeadCache
 from ingressctl.dataplane.http.interfaces import Response, UpstreamError
 
 STREAM_IDLE_SECONDS = 300.0
@@ -185,10 +185,7 @@ class Http1Connection(asyncio.Protocol):
 
     def _begin_stream(self) -> None:
         parser = self._parser
-        length = get_content_length(parser.headers)
-        stream = self._stream = BodyStream(
-            self, self._pool.loop, length=length if length >= 0 else None
-        )
+        stream = self._stream = BodyStream(self, self._pool.loop)
         self.deadline = self._pool.loop.time() + STREAM_IDLE_SECONDS
         self._deliver(Response(parser.status, parser.headers, b"", stream))
         self._forward_chunks(stream)

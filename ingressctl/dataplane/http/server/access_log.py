@@ -11,6 +11,7 @@ from typing import BinaryIO
 
 import orjson
 
+from ingressctl.api.formats.timestamps import format_log_time
 from ingressctl.dataplane.http.interfaces import Request, RequestObserver
 
 FLUSH_SECONDS = 0.2
@@ -50,7 +51,12 @@ class AccessLog:
     def _write(self, request: Request | None, result: dict[str, object]) -> None:
         request_fields = _get_request_fields(request) if request else {}
         header_fields = _get_header_fields(request) if request else {}
-        entry = {"ts": _format_timestamp(), **request_fields, **result, **header_fields}
+        entry = {
+            "ts": format_log_time(datetime.now(UTC)),
+            **request_fields,
+            **result,
+            **header_fields,
+        }
         line = orjson.dumps(entry, option=orjson.OPT_APPEND_NEWLINE)
         self._lines.append(line)
         self._size += len(line)
@@ -80,11 +86,6 @@ def _get_header_fields(request: Request) -> dict[str, str]:
     """Return the request ID, trace context and user agent, where present."""
     kept = (field for field in request.headers if field[0] in _LOGGED_HEADERS)
     return {_LOGGED_HEADERS[name]: value.decode("latin-1") for name, value in kept}
-
-
-def _format_timestamp() -> str:
-    now = datetime.now(UTC)
-    return now.strftime("%Y-%m-%dT%H:%M:%S.") + f"{now.microsecond // 1000:03d}Z"
 
 
 _LOGGED_HEADERS = {

@@ -32,7 +32,6 @@ class NodeBehavior(Record):
     forwards_entity_headers: bool
     normalizes_weights: bool
     fails_fast: bool  # an Ensemble returns as soon as a Hard step fails
-    keeps_content_type: bool
     rejects_non_json: bool
     has_default: bool  # a Switch step without a condition is the default
 
@@ -47,7 +46,6 @@ class NodeBehavior(Record):
             forwards_entity_headers=compat.is_enabled(Switch.ROUTER_CONTENT_HEADERS),
             normalizes_weights=compat.is_enabled(Switch.ROUTER_RELATIVE_WEIGHTS),
             fails_fast=compat.is_enabled(Switch.ROUTER_ENSEMBLE_FAIL_FAST),
-            keeps_content_type=compat.is_enabled(Switch.ROUTER_STREAM_RESPONSES),
             rejects_non_json=compat.is_enabled(Switch.ROUTER_REJECT_INVALID_JSON),
             has_default=compat.is_enabled(Switch.GRAPH_SWITCH_DEFAULT),
         )

@@ -23,7 +23,7 @@ from ingressctl.plan.explain.checks.policy_rules import (
     PROBE_PATHS,
     RequestAttributes,
     has_http_fields,
-    has_target,
+    list_targets,
     match_policy,
 )
 from ingressctl.providers.istio import gateways, mesh, workloads
@@ -221,7 +221,7 @@ def needs_waypoint(policy: Raw, pods: Workload, reader: Reader) -> bool:
 
 
 def _is_beyond_ztunnel(policy: Raw) -> bool:
-    return has_http_fields(policy) and not has_target(policy)
+    return has_http_fields(policy) and not list_targets(policy)
 
 
 def _is_ambient(pods: Workload, reader: Reader) -> bool:
@@ -264,15 +264,10 @@ def _list_policies(
     return attached
 
 
-def _list_targets(policy: Raw) -> list[Raw]:
-    spec = policy.get("spec") or {}
-    return spec.get("targetRefs") or ([spec["targetRef"]] if spec.get("targetRef") else [])
-
-
 def _list_target_routes(policy: Raw) -> list[Ref]:
     return [
         Ref(*HTTP_ROUTE, ref_of(policy).namespace, str(item.get("name")))
-        for item in _list_targets(policy)
+        for item in list_targets(policy)
         if item.get("kind") == "HTTPRoute"
     ]
 
@@ -280,7 +275,7 @@ def _list_target_routes(policy: Raw) -> list[Ref]:
 def match_workload(policy: Raw, pods: Workload, gateway_name: str) -> bool | None:
     """Return whether a policy applies to the pods, or None if it may. A backend has no gateway."""
     spec, namespace = policy.get("spec") or {}, ref_of(policy).namespace
-    if targets := _list_targets(policy):
+    if targets := list_targets(policy):
         if not gateway_name:  # a waypoint may enforce the policy
             is_service = any(item.get("kind") == "Service" for item in targets)
             return None if is_service and namespace in pods.namespaces else False

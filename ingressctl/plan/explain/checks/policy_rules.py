@@ -72,15 +72,15 @@ def match_policy(policy: Raw, call: RequestAttributes) -> bool | None:
     """Return whether any rule of the policy matches."""
     spec = policy.get("spec") or {}
     rules = [rule or {} for rule in spec.get("rules") or ()]
-    if call.is_ambient and not has_target(policy):
+    if call.is_ambient and not list_targets(policy):
         rules = _reduce_to_tcp(rules, spec.get("action") or "ALLOW")
     return match_any(_match_rule(rule, call) for rule in rules)
 
 
-def has_target(policy: Raw) -> bool:
-    """Return whether a policy attaches to a gateway or waypoint instead of selecting pods."""
+def list_targets(policy: Raw) -> list[Raw]:
+    """Return the objects to which a policy attaches by reference, instead of by a selector."""
     spec = policy.get("spec") or {}
-    return bool(spec.get("targetRef") or spec.get("targetRefs"))
+    return spec.get("targetRefs") or ([spec["targetRef"]] if spec.get("targetRef") else [])
 
 
 def has_http_fields(policy: Raw) -> bool:

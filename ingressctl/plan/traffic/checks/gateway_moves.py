@@ -81,8 +81,7 @@ def check(
 
 def _find_loss(old: list[_Listener], new: _Listener, before: RoutingState) -> str:
     reader = before.reader
-    config = reader.config(reader.settings.config_namespace, configmaps.NAME, "ingress")
-    is_published = configmaps.find_url_scheme(config) == "https"
+    is_published = configmaps.find_url_scheme(reader.kserve_config("ingress")) == "https"
     if new.has_https is False and (is_published or any(item.has_https for item in old)):
         return _HTTPS
     if any(item.has_redirect for item in old) and not new.has_redirect:

@@ -52,8 +52,8 @@ def build(
     return {
         "apiVersion": ingresses.API_VERSION,
         "kind": "Ingress",
-        "metadata": names.build_child_metadata(
-            ingress.owner, get_ref(ingress).name, labels=ingress.labels, annotations=annotations
+        "metadata": ingress.owner.build_child_metadata(
+            get_ref(ingress).name, labels=ingress.labels, annotations=annotations
         ),
         "spec": {"rules": rules, **_build_tls(ingress, rules, config)},
     }

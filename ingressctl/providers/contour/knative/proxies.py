@@ -97,9 +97,7 @@ def _build_proxy(
     return {
         "apiVersion": http_proxy.API_VERSION,
         "kind": "HTTPProxy",
-        "metadata": names.build_child_metadata(
-            ingress.owner, name, labels=marks, annotations=annotations
-        ),
+        "metadata": ingress.owner.build_child_metadata(name, labels=marks, annotations=annotations),
         "spec": {"virtualhost": host.virtual_host, "routes": host.routes},
     }
 

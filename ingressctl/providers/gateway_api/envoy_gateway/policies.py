@@ -8,10 +8,9 @@ applies as well.
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
-import msgspec
-
+from ingressctl.api.formats import selectors
 from ingressctl.api.formats.mappings import get_mapping, list_items
-from ingressctl.api.formats.selectors import LabelSelector, Selector
+from ingressctl.api.formats.selectors import Selector
 from ingressctl.api.kinds import ENVOY_GATEWAY_GROUP, ENVOY_GATEWAY_POLICIES
 from ingressctl.api.refs import Kind, Raw, Ref, labels_of, ref_of
 from ingressctl.core.kinds import GATEWAY
@@ -171,7 +170,4 @@ def _has_labels(obj: Raw, selector: Raw) -> bool:
 
 def _compile(selector: Raw) -> Selector | None:
     fields = {key: selector.get(key) for key in ("matchLabels", "matchExpressions")}
-    try:
-        return msgspec.convert(fields, LabelSelector).compile()
-    except msgspec.ValidationError:  # Envoy Gateway selects nothing with it either
-        return None
+    return selectors.convert(fields)  # Envoy Gateway selects nothing with an invalid one either

@@ -15,9 +15,7 @@ MARKS = (INGRESS_LABEL, NAMESPACE_LABEL)
 def build(ingress: KIngress, secret: Ref, gateway: Ref, reader: Reader) -> Raw:
     """Return the grant for a Secret, in the Secret's namespace."""
     suffix = f"-{secret.name}-{gateway.namespace}"
-    metadata = names.build_child_metadata(
-        ingress.owner, names.build_child_name(ingress.name, suffix)
-    )
+    metadata = ingress.owner.build_child_metadata(names.build_child_name(ingress.name, suffix))
     if secret.namespace != ingress.namespace and reader.is_enabled(Switch.GATEWAY_API_LABEL_GRANTS):
         name = names.build_child_name(f"{ingress.namespace}.{ingress.name}", suffix)
         metadata = {"name": name, "labels": _build_marks(ingress)}

@@ -6,7 +6,6 @@ from collections.abc import Iterable, Iterator, Sequence
 from ingressctl.api import dns
 from ingressctl.api.knative.ingresses import INGRESS_LABEL, KIngress, Rule, read_tag_hosts
 from ingressctl.api.knative.keys import LAST_APPLIED
-from ingressctl.api.knative.names import build_child_metadata
 from ingressctl.api.refs import Raw
 from ingressctl.core.model import GatewayRef
 from ingressctl.extensions.kingress import children
@@ -39,8 +38,8 @@ def build(
     return {
         "apiVersion": emit.API_VERSION,
         "kind": "HTTPRoute",
-        "metadata": build_child_metadata(
-            ingress.owner, name, labels=_build_labels(ingress, rule), annotations=annotations
+        "metadata": ingress.owner.build_child_metadata(
+            name, labels=_build_labels(ingress, rule), annotations=annotations
         ),
         "spec": {
             "parentRefs": [emit.build_parent_ref(parent) for parent in parents],

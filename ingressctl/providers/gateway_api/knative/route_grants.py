@@ -30,8 +30,7 @@ def list_move_targets(reader: Reader) -> tuple[Ref, ...]:
 
     Only configured Services qualify, because a tenant can influence where its routes lead.
     """
-    text = reader.config(reader.settings.config_namespace, configmaps.NAME, "ingress")
-    host = configmaps.find_shared_local_gateway(text)
+    host = configmaps.find_shared_local_gateway(reader.kserve_config("ingress"))
     granted = config.find_granted_service(reader) if host and _may_write_local(reader) else None
     return (granted, parse_service(host, "")) if granted else ()
 

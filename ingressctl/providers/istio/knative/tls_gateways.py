@@ -13,7 +13,6 @@ from ingressctl.api import dns
 from ingressctl.api.knative import ingresses
 from ingressctl.api.knative.ingresses import CLUSTER_LOCAL, EXTERNAL, KIngress, Tls, Visibility
 from ingressctl.api.knative.istio_config import ConfiguredGateway, IstioConfig
-from ingressctl.api.knative.names import build_child_metadata
 from ingressctl.api.refs import Raw, Ref, owner_of, ref_of
 from ingressctl.api.switches import Switch
 from ingressctl.core.results.shared_objects import SharedObject
@@ -110,8 +109,8 @@ def _build_gateway(
 
 def build_owned_gateway(ingress: KIngress, name: str, spec: Raw) -> Raw:
     """Return a Gateway that the KIngress controls."""
-    metadata = build_child_metadata(
-        ingress.owner, name, labels={ingresses.INGRESS_LABEL: ingress.name}
+    metadata = ingress.owner.build_child_metadata(
+        name, labels={ingresses.INGRESS_LABEL: ingress.name}
     )
     return _build_object(metadata, spec)
 
@@ -169,7 +168,7 @@ def _build_wildcard_gateway(credential: Credential, service: Raw, result: TlsGat
     """Return the Gateway of a wildcard certificate, which is deleted with its Secret."""
     secret, ref = owner_of(credential.secret), ref_of(service)
     checksum = _checksum(f"{secret.ref.name}-{ref.namespace}-{ref.name}")
-    metadata = build_child_metadata(secret, f"wildcard-{checksum:x}")
+    metadata = secret.build_child_metadata(f"wildcard-{checksum:x}")
     name = result.add_credential(credential, ref.namespace)
     server = _build_https_server(credential.wildcard_hosts, "https", HTTPS_PORTS[EXTERNAL], name)
     return _build_object(metadata, _build_spec(service, [server]))

@@ -86,14 +86,11 @@ def _build_object(
     labels = {key: ingress.labels[key] for key in _COPIED_LABELS if key in ingress.labels}
     if reader.is_enabled(Switch.LABEL_ROUTES):
         labels |= route_labels.select(ingress.labels)
-    metadata: dict[str, Any] = {
-        "name": names.build_child_name(ingress.name, suffix),
-        "namespace": ingress.namespace,
-        "labels": {**labels, ingresses.INGRESS_LABEL: ingress.name},
-        "ownerReferences": [ingress.owner.reference()],
-    }
-    if ingress.annotations:
-        metadata["annotations"] = dict(ingress.annotations)
+    metadata = ingress.owner.build_child_metadata(
+        names.build_child_name(ingress.name, suffix),
+        labels={**labels, ingresses.INGRESS_LABEL: ingress.name},
+        annotations=ingress.annotations,
+    )
     matches = (match for route in http for match in route["match"])
     gateways = sorted({name for match in matches for name in match.get("gateways", ())})
     return {

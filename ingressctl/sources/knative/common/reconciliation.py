@@ -5,7 +5,6 @@ from datetime import datetime
 from typing import Any
 
 from ingressctl.api.formats.go import go_values
-from ingressctl.api.knative.names import build_child_metadata
 from ingressctl.api.observed_generation import is_observed
 from ingressctl.api.refs import Raw, Ref, annotations_of, owner_of
 from ingressctl.core.kinds import Resource
@@ -78,7 +77,7 @@ class Reconciliation:
         **fields: object,
     ) -> Raw:
         """Declare a desired child with the given top-level `fields`, and return it."""
-        metadata = build_child_metadata(self.owner, name, labels=labels, annotations=annotations)
+        metadata = self.owner.build_child_metadata(name, labels=labels, annotations=annotations)
         version = resource.api_version(resource.versions[0])
         body = {"apiVersion": version, "kind": resource.kind, "metadata": metadata, **fields}
         ref = Ref(*resource.identity, self.namespace, name)

@@ -90,16 +90,16 @@ class _Pod(NamedTuple):
 def _list_pods(probe: Probe, reader: Reader) -> tuple[_Pod, ...]:
     if probe.service is None:
         return tuple(_Pod("gateway", address, probe.port) for address in probe.addresses)
-    key = ("gateway-pods", probe.service, probe.port, probe.is_pod_port)
-    return reader.derived(key, partial(_resolve_pods, probe.service, probe.port, probe.is_pod_port))
+    key = ("gateway-pods", probe.service, probe.port)
+    return reader.derived(key, partial(_resolve_pods, probe.service, probe.port))
 
 
-def _resolve_pods(service: Ref, port: int, is_pod_port: bool, reader: Reader) -> tuple[_Pod, ...]:
+def _resolve_pods(service: Ref, port: int, reader: Reader) -> tuple[_Pod, ...]:
     """Return the ready pods. A dual-stack pod is probed once, preferably over IPv4."""
     slices = reader.list(ENDPOINT_SLICE, service.namespace, {SERVICE_LABEL: service.name})
     pods: dict[str, _Pod] = {}
     for item in sorted(slices, key=lambda item: str(item.get("addressType"))):
-        if number := port if is_pod_port else _find_target_port(service, port, item, reader):
+        if number := _find_target_port(service, port, item, reader):
             for name, address in _iter_ready_endpoints(item):
                 pods.setdefault(name or address, _Pod(f"pod {name}".strip(), address, number))
     return tuple(sorted(pods.values()))

@@ -8,7 +8,6 @@ from datetime import datetime
 
 from ingressctl.api.formats.mappings import get_mapping, list_items
 from ingressctl.api.knative import ingresses, keys, ports
-from ingressctl.api.knative.names import build_child_metadata
 from ingressctl.api.refs import Owner, Raw, Ref, labels_of, owner_of
 from ingressctl.core import naming
 from ingressctl.core.kinds import DESTINATION_RULE, VIRTUAL_SERVICE
@@ -81,5 +80,5 @@ def _build_routes(host: str) -> Raw:
 
 
 def _build_object(kind: Kind, name: str, spec: Raw, owner: Owner) -> Raw:
-    metadata = build_child_metadata(owner, name)
+    metadata = owner.build_child_metadata(name)
     return {"apiVersion": f"{kind[0]}/v1beta1", "kind": kind[1], "metadata": metadata, "spec": spec}

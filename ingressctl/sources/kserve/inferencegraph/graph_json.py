@@ -13,7 +13,7 @@ import msgspec
 
 from ingressctl.api.calls import GRAPH_FLAG
 from ingressctl.api.formats import quantities
-from ingressctl.api.formats.mappings import get_mapping
+from ingressctl.api.formats.mappings import get_mapping, parse_json
 from ingressctl.api.kserve.inferencegraphs import Spec
 from ingressctl.api.refs import Raw
 
@@ -56,10 +56,7 @@ def _omit_empty(value: dict[str, Any]) -> dict[str, Any]:
 
 
 def _parse_argument(argument: str) -> Any:
-    try:
-        parsed = json.loads(argument)
-    except ValueError:
-        return None
+    parsed = parse_json(argument)
     if not isinstance(parsed, dict) or not isinstance(parsed.get("resources"), dict):
         return parsed
     return {**parsed, "resources": _canonicalize_resources(parsed["resources"])}

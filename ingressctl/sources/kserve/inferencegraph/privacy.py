@@ -83,7 +83,7 @@ def report(graph: Raw, outcome: Outcome, reader: Reader, now: datetime) -> Outco
         outcome = replace(outcome, withdrawals=(*outcome.withdrawals, patch))
 
     if open_host := find_open_host(graph, reader):
-        message = f"{findings.format_message(open_host)}; {findings.format_help(open_host)}"
+        message = findings.format_with_help(open_host)
         reason = knative_exposure.REASON
         status = conditions.mark_false(status, "RouteReady", reason=reason, message=message)
     outcome = replace(outcome, status=status)
@@ -92,7 +92,7 @@ def report(graph: Raw, outcome: Outcome, reader: Reader, now: datetime) -> Outco
         return outcome
     finding = _build_finding(codes.GRAPH_AWAITS_DECISION, graph, tolerated[0])
     finding = finding.with_args(label=privacy_signs.select_label(graph, reader))
-    text = f"{findings.format_message(finding)}; {findings.format_help(finding)}"
+    text = findings.format_with_help(finding)
     events = (*outcome.events, Event("Warning", "VisibilityUndecided", text))
     return replace(outcome, findings=(*outcome.findings, finding), events=events)
 

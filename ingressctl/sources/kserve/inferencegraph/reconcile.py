@@ -168,7 +168,7 @@ def _reconcile_route(scope: GraphScope, router: ConditionState) -> GraphRoutingR
         return route_phase.reconcile_knative(scope, router)
     if scope.reader.is_enabled(Switch.GRAPH_CREATE_ROUTE):
         return route_phase.reconcile(scope, router)
-    return route_phase.skip_route(ConditionState("True"))
+    return route_phase.GraphRoutingResult(ConditionState("True"))
 
 
 def _is_blocked_by_host_conflict(scope: GraphScope, route_result: GraphRoutingResult) -> bool:
@@ -338,7 +338,7 @@ def _not_ready(stored: Raw, reason: str, message: str) -> Raw:
 def _reconcile_stopped(scope: GraphScope) -> Outcome:
     children = router_objects.build_desired_when_stopped(scope)
     detailed_status = scope.reader.is_enabled(Switch.GRAPH_CONDITIONS)
-    route_result = route_phase.skip_route(router_status.STOPPED)
+    route_result = route_phase.GraphRoutingResult(router_status.STOPPED)
     new_status = (
         status.build_status(scope, status.build_stopped_results())
         if detailed_status

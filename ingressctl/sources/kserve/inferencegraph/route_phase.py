@@ -55,22 +55,17 @@ class GraphRoutingResult(Value, frozen=True):
         return self.replaces_knative or self.said.reason == WITHHELD_REASON
 
 
-def skip_route(condition: ConditionState) -> GraphRoutingResult:
-    """Return a result without routes, so that any existing route is pruned."""
-    return GraphRoutingResult(condition)
-
-
 def check_knative_host(scope: GraphScope) -> GraphRoutingResult:
     """Check that the host Knative would assign is allowed and has no other owner."""
     try:
         host = knative_workload.render_public_host(scope)
     except ConfigError, naming.InvalidNameError:  # Knative reports this itself
-        return skip_route(ConditionState("True"))
+        return GraphRoutingResult(ConditionState("True"))
     finding = passes.check_host(host, scope.graph.ref, scope.reader) if host else None
     found = (finding,) if finding else ()
     if removal := passes.explain_removed_hosts(found):
         return GraphRoutingResult(ConditionState("False", *removal), lost=True, findings=found)
-    return skip_route(ConditionState("True"))
+    return GraphRoutingResult(ConditionState("True"))
 
 
 def reconcile_knative(scope: GraphScope, router: ConditionState) -> GraphRoutingResult:

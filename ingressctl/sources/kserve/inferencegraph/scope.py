@@ -4,7 +4,6 @@ from collections.abc import Mapping
 from datetime import datetime
 from typing import Any
 
-from ingressctl.api.formats.mappings import omit_empty
 from ingressctl.api.kserve import route_labels
 from ingressctl.api.kserve.config.configmaps import IngressConfig, RouterConfig
 from ingressctl.api.kserve.inferencegraphs import Spec
@@ -82,12 +81,9 @@ class GraphScope(Value, frozen=True):
         name: str = "",
     ) -> dict[str, Any]:
         """Return apiVersion, kind and metadata for an owned object."""
-        meta = {
-            "name": name or self.graph.name,
-            "namespace": self.graph.namespace,
-            "ownerReferences": [self.graph.owner.reference()],
-            **omit_empty(labels=dict(labels), annotations=dict(annotations)),
-        }
+        meta = self.graph.owner.build_child_metadata(
+            name or self.graph.name, labels=labels, annotations=annotations
+        )
         return {"apiVersion": api_version, "kind": kind, "metadata": meta}
 
 

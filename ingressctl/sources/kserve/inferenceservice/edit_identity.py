@@ -1,10 +1,7 @@
 """Identify an edit of a service, in such a way that manifests and their stored forms agree."""
 
-import hashlib
-
-import msgspec
-
 from ingressctl.api.annotations.keys import ALLOW_EDIT
+from ingressctl.api.formats.digests import hash_value
 from ingressctl.api.formats.mappings import get_mapping, list_items, omit_keys
 from ingressctl.api.kserve.inferenceservices import COMPONENTS, STOP_ANNOTATION, SUSPEND
 from ingressctl.api.kserve.rollouts import PLAN_ANNOTATION
@@ -20,16 +17,12 @@ def identify_edit(obj: Raw, old: Raw) -> str:
     """
     used = annotations_of(old).get(ALLOW_EDIT, "")
     parts = (ref_of(obj).name, used, describe_service(old), describe_service(obj))
-    return f"edit-{_hash(parts)[:10]}"  # the prefix keeps YAML from reading it as a number
+    return f"edit-{hash_value(parts)[:10]}"  # the prefix keeps YAML from reading it as a number
 
 
 def identify_spec(obj: Raw) -> str:
     """Hash what `describe_service` returns."""
-    return _hash(describe_service(obj))[:16]
-
-
-def _hash(value: object) -> str:
-    return hashlib.sha256(msgspec.json.encode(value, order="sorted")).hexdigest()
+    return hash_value(describe_service(obj))
 
 
 def describe_service(obj: Raw) -> object:

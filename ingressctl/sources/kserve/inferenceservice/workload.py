@@ -73,14 +73,9 @@ class Workload(Value, frozen=True):
         annotations: Mapping[str, str],
     ) -> dict[str, Any]:
         """Return apiVersion, kind and metadata for one of the workload's objects."""
-        meta: dict[str, Any] = {
-            "name": self.name,
-            "namespace": self.service.namespace,
-            "labels": dict(labels),
-            "ownerReferences": [self.service.owner.reference()],
-        }
-        if annotations:
-            meta["annotations"] = dict(annotations)
+        meta = self.service.owner.build_child_metadata(
+            self.name, labels=labels, annotations=annotations
+        )
         return {"apiVersion": api_version, "kind": kind, "metadata": meta}
 
     def get_stored_template(self, reader: Reader, *, standard: bool) -> Raw:

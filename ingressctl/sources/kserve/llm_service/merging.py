@@ -176,9 +176,8 @@ def _is_mapping_list(value: object) -> bool:
 
 
 def _load_ingress(reader: Reader) -> configmaps.IngressConfig:
-    text = reader.config(reader.settings.config_namespace, configmaps.NAME, "ingress")
     try:
-        return configmaps.parse_ingress(text, gateway_optional=True)
+        return configmaps.parse_ingress(reader.kserve_config("ingress"), gateway_optional=True)
     except configmaps.ConfigError as error:
         raise PredictionError(str(error), f"correct the ConfigMap {configmaps.NAME}") from None
 

@@ -5,7 +5,7 @@ from collections.abc import Iterator, Mapping, Sequence
 
 from ingressctl.api import service_hosts
 from ingressctl.api.formats.mappings import get_mapping
-from ingressctl.api.refs import Raw, Ref, controller_ref, ref_of
+from ingressctl.api.refs import Raw, Ref, controller_ref, is_alias, ref_of
 from ingressctl.core import naming
 from ingressctl.core.kinds import (
     HTTP_PROXY,
@@ -41,8 +41,8 @@ def list_local(backend: Ref, reader: Reader) -> list[Raw]:
 def list_all(backend: Ref, reader: Reader) -> list[Raw]:
     """Return the routes of any kind and namespace that forward to a backend or to its aliases."""
     index = reader.derived(__name__, _build_index)
-    aliases = [ref_of(obj) for obj in index.get(backend, ()) if _is_alias(obj)]
-    return [obj for ref in (backend, *aliases) for obj in index.get(ref, ()) if not _is_alias(obj)]
+    aliases = [ref_of(obj) for obj in index.get(backend, ()) if is_alias(obj)]
+    return [obj for ref in (backend, *aliases) for obj in index.get(ref, ()) if not is_alias(obj)]
 
 
 def _build_index(reader: Reader) -> Mapping[Ref, Sequence[Raw]]:
@@ -52,10 +52,6 @@ def _build_index(reader: Reader) -> Mapping[Ref, Sequence[Raw]]:
             for backend in set(_iter_backends(obj)):
                 index[backend].append(obj)
     return dict(index)
-
-
-def _is_alias(obj: Raw) -> bool:
-    return get_mapping(obj, "spec").get("type") == "ExternalName"
 
 
 def _is_relevant(obj: Raw) -> bool:
@@ -71,7 +67,7 @@ def _iter_backends(obj: Raw) -> Iterator[Ref]:
         yield from references.iter_backends(obj)
     if ref.group_kind == VIRTUAL_SERVICE and set(spec.get("gateways") or ()) <= {"mesh"}:
         return
-    paths = ("externalName",) if _is_alias(obj) else _BACKEND_PATHS.get(ref.group_kind, ())
+    paths = ("externalName",) if is_alias(obj) else _BACKEND_PATHS.get(ref.group_kind, ())
     for path in paths:
         for host in _iter_texts(spec, path.split(".")):
             name, namespace, rest = service_hosts.split(host)

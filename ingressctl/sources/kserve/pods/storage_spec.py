@@ -9,6 +9,7 @@ from collections.abc import Mapping
 
 import orjson
 
+from ingressctl.api.formats.mappings import parse_json
 from ingressctl.api.kserve.config.pod_config import CredentialsConfig
 from ingressctl.core.kinds import SECRET
 from ingressctl.sources.kserve.pods import credentials, editing
@@ -58,10 +59,7 @@ def _find_entry(parameters: Mapping[str, str], context: PodContext) -> tuple[str
 
 
 def _parse_object(text: str, origin: str) -> dict[str, str]:
-    try:
-        value = orjson.loads(text)
-    except orjson.JSONDecodeError:
-        value = None
+    value = parse_json(text, orjson.loads)
     if not isinstance(value, dict):
         raise PodError(f"{origin} must be a JSON object")
     return {key: item for key, item in value.items() if item and isinstance(item, str)}

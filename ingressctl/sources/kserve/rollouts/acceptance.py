@@ -113,7 +113,7 @@ def report(
 
 def warn(outcome: Outcome, reason: str, finding: Finding) -> Outcome:
     """Add a finding about a plan that does not hold or run, and a Warning with its text."""
-    message = f"{findings.format_message(finding)}; {findings.format_help(finding)}"
+    message = findings.format_with_help(finding)
     return replace(
         outcome,
         findings=(*outcome.findings, finding),

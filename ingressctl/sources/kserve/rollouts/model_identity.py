@@ -11,10 +11,7 @@ only if they change the pod. Labels and annotations count only if the pod reads 
 downward API.
 """
 
-import hashlib
-
-import msgspec
-
+from ingressctl.api.formats.digests import hash_value
 from ingressctl.api.formats.mappings import get_mapping, list_items, omit_keys
 from ingressctl.api.knative import autoscaling
 from ingressctl.api.kserve import inferenceservices, pod_texts
@@ -80,7 +77,7 @@ def hash_template(template: Raw) -> str:
     """Hash a Revision template's pod and autoscaler settings, or return "" if there is none."""
     annotations = get_mapping(template, "metadata", "annotations").items()
     scaling = {key: value for key, value in annotations if key.startswith(autoscaling.PREFIX)}
-    return _hash([template.get("spec"), scaling]) if template else ""
+    return hash_value([template.get("spec"), scaling]) if template else ""
 
 
 def hash_images(revision: Raw) -> str:
@@ -91,7 +88,7 @@ def hash_images(revision: Raw) -> str:
         *list_items(status, "initContainerStatuses"),
     )
     digests = [str(item.get("imageDigest") or "").rpartition("@")[2] for item in containers]
-    return f"@{_hash(digests)}" if any(digests) else ""
+    return f"@{hash_value(digests)}" if any(digests) else ""
 
 
 def has_model(revision: Raw, template: Raw) -> bool:
@@ -123,23 +120,23 @@ def hash_own_spec(scope: ServiceScope, canary: str) -> str:
     for spec in map(predictor_pod.normalize, specs):
         model = model_fields.describe(get_mapping(spec, "model"))
         described.append((model_fields.describe(omit_keys(spec, "model")), model))
-    return _hash(described)
+    return hash_value(described)
 
 
 def hash_spec(scope: ServiceScope, canary: str) -> str:
     """Hash all that can decide whether a canary's pods start: its whole spec, and its runtime."""
     spec = omit_keys(target.get_spec(scope.service, scope.mode, canary), "canaryTrafficPercent")
-    return _hash([spec, find_runtime(scope, canary if scope.is_standard else None)])
+    return hash_value([spec, find_runtime(scope, canary if scope.is_standard else None)])
 
 
 def hash_predictor(scope: ServiceScope) -> str:
     """Hash a Standard-mode predictor's whole spec and its runtime."""
-    return _hash([scope.get_component_spec("predictor"), find_runtime(scope)])
+    return hash_value([scope.get_component_spec("predictor"), find_runtime(scope)])
 
 
 def hash_runtime(scope: ServiceScope) -> str:
     """Hash the predictor's runtime."""
-    return _hash(find_runtime(scope))
+    return hash_value(find_runtime(scope))
 
 
 def find_runtime(scope: ServiceScope, canary: str | None = None) -> Raw | None:
@@ -185,11 +182,7 @@ def _hash_predictor(scope: ServiceScope, predictor: ResolvedPredictor) -> str:
 
 
 def _identify(spec: Raw, *descriptions: Raw) -> str:
-    return f"{_compute_prefix(spec)}.{_hash(descriptions)}"
-
-
-def _hash(value: object) -> str:
-    return hashlib.sha256(msgspec.json.encode(value, order="sorted")).hexdigest()[:16]
+    return f"{_compute_prefix(spec)}.{hash_value(descriptions)}"
 
 
 def _compute_prefix(spec: Raw) -> str:
@@ -202,7 +195,7 @@ def _compute_prefix(spec: Raw) -> str:
         *list_items(spec, "containers"),
     )
     volumes = {str(volume.get("name")): volume for volume in list_items(spec, "volumes")}
-    return _hash([volumes, *map(_describe, parts)])
+    return hash_value([volumes, *map(_describe, parts)])
 
 
 def _describe(part: Raw) -> Raw:

@@ -5,10 +5,7 @@ that no user chose. So only another spec, `attempt` or `skip` allows an outage, 
 one. A revert to the spec that serves anyway allows none.
 """
 
-import hashlib
-
-import msgspec
-
+from ingressctl.api.formats.digests import hash_value
 from ingressctl.api.kserve import rollouts
 from ingressctl.api.kserve.rollout_plans import Plan
 from ingressctl.api.kserve.rollout_sizes import Edits
@@ -90,5 +87,4 @@ def hash_edit(scope: ServiceScope, plan: Plan, canary: str) -> str:
     """Hash all that counts as an edit of the owner's. A minimum of 0 is no empty default."""
     spec = predictor_pod.normalize(target.get_spec(scope.service, scope.mode, canary))
     edit = [model_fields.drop_empty(spec), spec.get("minReplicas"), plan.attempt, plan.skip]
-    encoded = msgspec.json.encode(edit, order="sorted")
-    return hashlib.sha256(encoded).hexdigest()[:16]
+    return hash_value(edit)

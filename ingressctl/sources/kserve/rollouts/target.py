@@ -1,10 +1,7 @@
 """Select the canary that a rollout plan controls, and override its weight."""
 
-import hashlib
-
-import msgspec
-
 from ingressctl.api.admission import FieldError
+from ingressctl.api.formats.digests import hash_value
 from ingressctl.api.formats.mappings import get_mapping, get_text, list_items
 from ingressctl.api.kserve import rollout_plans
 from ingressctl.api.kserve.inferenceservices import InferenceService
@@ -103,8 +100,7 @@ def compute_revision(service: InferenceService, mode: str, canary: str, plan: Pl
         *(component.get("initContainers") or ()),
     )
     model = [{key: part[key] for key in _MODEL_FIELDS if part.get(key)} for part in parts]
-    encoded = msgspec.json.encode([canary, plan.attempt, model], order="sorted")
-    return hashlib.sha256(encoded).hexdigest()[:16]
+    return hash_value([canary, plan.attempt, model])
 
 
 def with_weight(service: InferenceService, mode: str, canary: str, weight: int) -> InferenceService:

@@ -245,13 +245,9 @@ def _is_format_match(entry: ModelFormat, requirements: RuntimeRequirements) -> b
     return entry.name == requirements.format and requirements.version in (None, entry.version)
 
 
-def _list_by_scope(
-    namespace: str, reader: Reader, *, assumed: bool
-) -> tuple[tuple[ServingRuntime, ...], ...]:
-    """Return the namespaced runtimes, the cluster runtimes and the assumed ones."""
-    namespaced = _load_runtimes(NAMESPACED, namespace, reader)
-    cluster_scoped = _load_runtimes(CLUSTER, "", reader)
-    return namespaced, cluster_scoped, _list_defaults(reader) if assumed else ()
+def _list_by_scope(namespace: str, reader: Reader) -> tuple[tuple[ServingRuntime, ...], ...]:
+    """Return the namespaced runtimes and the cluster runtimes."""
+    return _load_runtimes(NAMESPACED, namespace, reader), _load_runtimes(CLUSTER, "", reader)
 
 
 def _load_runtimes(kind: Kind, namespace: str, reader: Reader) -> tuple[ServingRuntime, ...]:
@@ -311,7 +307,7 @@ def _assume_from_status(
         return None
     status = get_mapping(reader.get(service), "status")
     recorded = inferenceservices.get_recorded_runtime(status, service.namespace)
-    written = list(chain(*_list_by_scope(service.namespace, reader, assumed=False)))
+    written = list(chain(*_list_by_scope(service.namespace, reader)))
     if recorded and name in (None, recorded.name):
         name = recorded.name
         is_known = presence.is_complete(recorded.group_kind, recorded.namespace, reader)
@@ -343,7 +339,7 @@ def _may_be_defined_elsewhere(name: str, model_format: str, service: Ref, reader
     """Return whether the input has no runtime for the format, and the name is no typo."""
     if presence.is_complete(NAMESPACED, service.namespace, reader):
         return False
-    written = list(chain(*_list_by_scope(service.namespace, reader, assumed=False)))
+    written = list(chain(*_list_by_scope(service.namespace, reader)))
     names = (
         runtime.ref.name
         for runtime in (*written, *_load_default_runtimes(reader.settings.controller.release))
@@ -421,7 +417,7 @@ def _find_size_error(service: Ref, reader: Reader) -> ModelError | None:
 
     Such a runtime is read only in part, so it may be the one that should have matched.
     """
-    for scope in _list_by_scope(service.namespace, reader, assumed=False):
+    for scope in _list_by_scope(service.namespace, reader):
         for runtime in scope:
             if runtime.violation:
                 text = f"no runtime matches, and {runtime.ref} is too large: {runtime.violation}"

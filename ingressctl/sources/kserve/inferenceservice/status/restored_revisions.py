@@ -81,6 +81,6 @@ def report_missing(
         if stable and not percent
         else f"the latest revision gets 100% of the traffic instead of {percent}%",
     )
-    message = f"{findings.format_message(finding)}; {findings.format_help(finding)}"
+    message = findings.format_with_help(finding)
     result.findings.append(finding)
     result.events.append(Event("Warning", "StableRevisionNotRestored", message))

@@ -15,11 +15,11 @@ A template is not kept if its pods failed to become ready and ingressctl would p
 switch that changes what a pod loads, such as `mount-claim-subpath`, also applies at once.
 """
 
-import hashlib
 from collections.abc import Callable, Iterable
 
 import msgspec
 
+from ingressctl.api.formats.digests import hash_value
 from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, kind_of, ref_of, uid_of
@@ -127,8 +127,7 @@ def _read(status: Raw) -> dict[str, _Kept] | None:
 
 
 def _hash(workload: Raw) -> str:
-    text = msgspec.json.encode(pods.get_template(workload), order="sorted")
-    return hashlib.sha256(text).hexdigest()[:16]
+    return hash_value(pods.get_template(workload))
 
 
 def _is_current(stored: Raw, desired: Raw) -> bool:

@@ -11,6 +11,7 @@ from ingressctl.api.knative import keys, revision_overrides
 from ingressctl.api.knative.autoscaling import Annotations
 from ingressctl.api.refs import Raw, annotations_of, labels_of, ref_of
 from ingressctl.core.kinds import KNATIVE_REVISION
+from ingressctl.extensions.serving.generations import get_revision_number
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
 from ingressctl.sources.kserve.rollouts import model_identity
 from ingressctl.sources.kserve.rollouts.knative import revision_upkeep
@@ -60,13 +61,8 @@ def _list_from(scope: ServiceScope, revision: Raw) -> list[Raw]:
     """Return a revision and those that Knative has created after it, in that order."""
     labels = {keys.SERVICE: labels_of(revision).get(keys.SERVICE, "")}
     siblings = scope.reader.list(KNATIVE_REVISION, ref_of(revision).namespace, labels)
-    later = (item for item in siblings if _get_generation(item) > _get_generation(revision))
-    return [revision, *sorted(later, key=_get_generation)]
-
-
-def _get_generation(revision: Raw) -> int:
-    text = labels_of(revision).get(keys.CONFIGURATION_GENERATION, "")
-    return int(text) if text.isdecimal() else 0
+    later = (item for item in siblings if get_revision_number(item) > get_revision_number(revision))
+    return [revision, *sorted(later, key=get_revision_number)]
 
 
 def _has_same_model(first: Raw, second: Raw) -> bool:

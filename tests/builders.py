@@ -1,4 +1,4 @@
-"""Build InferenceServices and their configuration in bulk, for tests and benchmarks."""
+"""Build InferenceServices, singly or in bulk, and their configuration, for tests and benchmarks."""
 
 from typing import Any
 
@@ -51,6 +51,16 @@ def runtime() -> dict[str, Any]:
             "supportedModelFormats": [{"name": "sklearn", "version": "1", "autoSelect": True}],
             "containers": [{"name": "kserve-container", "image": "sklearnserver:v1"}],
         },
+    }
+
+
+def inference_service(spec: Any, **metadata: Any) -> dict[str, Any]:
+    """Build an InferenceService with exactly this spec and metadata. Topics add their defaults."""
+    return {
+        "apiVersion": "serving.kserve.io/v1beta1",
+        "kind": "InferenceService",
+        "metadata": metadata,
+        "spec": spec,
     }
 
 

@@ -6,6 +6,8 @@ from dataclasses import dataclass
 
 import yaml
 
+from tests.builders import inference_service
+
 NAMESPACE = "lab"
 DOMAINS = ("example.com", "staff.example.org")
 TEMPLATES = ("{{.Name}}.{{.Namespace}}.{{.Domain}}", "{{.Name}}-{{.Namespace}}.{{.Domain}}")
@@ -46,12 +48,7 @@ class Case:
         if self.timeout:
             predictor["timeout"] = self.timeout
         metadata = {"name": "oak", "namespace": NAMESPACE, "annotations": annotations}
-        return {
-            "apiVersion": "serving.kserve.io/v1beta1",
-            "kind": "InferenceService",
-            "metadata": {**metadata, "labels": labels or self.labels},
-            "spec": {"predictor": predictor},
-        }
+        return inference_service({"predictor": predictor}, **metadata, labels=labels or self.labels)
 
     def list_candidate_hosts(self, names=("web", "oak-predictor")):
         """Return the public hosts under either domain, of which at most one answers."""

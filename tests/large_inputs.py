@@ -5,6 +5,8 @@ Each shape returns the objects of one version, given a size and the version's nu
 
 import json
 
+from tests.builders import inference_service
+
 GATEWAY_API = "gateway.networking.k8s.io/v1"
 PATH_TEMPLATE = "/serving/{{ .Namespace }}/{{ .Name }}"
 
@@ -29,7 +31,7 @@ def build_platform(**settings):
 
 def build_model(name, version):
     spec = {"predictor": {"containers": [{"name": "kserve-container", "image": f"a:{version}"}]}}
-    return build("serving.kserve.io/v1beta1", "InferenceService", name, spec=spec)
+    return inference_service(spec, name=name, namespace="team")
 
 
 def build_route(name, host, path, version, **conditions):

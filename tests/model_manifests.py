@@ -2,6 +2,8 @@
 
 import json
 
+from tests.builders import inference_service
+
 HOST = "models.example.com"
 
 
@@ -39,12 +41,7 @@ def service(name, models, *, namespace="ns", mode="Standard", canary=0, **annota
     spec = {"predictor": predictor}
     if canary:
         spec["canary"] = [{"trafficPercent": canary, "predictor": {"name": "next", **predictor}}]
-    return {
-        "apiVersion": "serving.kserve.io/v1beta1",
-        "kind": "InferenceService",
-        "metadata": metadata,
-        "spec": spec,
-    }
+    return inference_service(spec, **metadata)
 
 
 def knative_service(name, models, *, namespace="ns", **annotations):

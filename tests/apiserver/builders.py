@@ -4,6 +4,7 @@ import json
 from typing import Any
 
 from tests.apiserver.server import ApiServer
+from tests.builders import inference_service
 
 INGRESS = {
     "enableGatewayApi": True,
@@ -60,12 +61,9 @@ def service(name: str, namespace: str = "team-a", *, image: str = "stub", **meta
         "image": image,
         "ports": [{"containerPort": 8080, "protocol": "TCP"}],
     }
-    return {
-        "apiVersion": "serving.kserve.io/v1beta1",
-        "kind": "InferenceService",
-        "metadata": {"name": name, "namespace": namespace, **meta},
-        "spec": {"predictor": {"containers": [container]}},
-    }
+    return inference_service(
+        {"predictor": {"containers": [container]}}, name=name, namespace=namespace, **meta
+    )
 
 
 AVAILABLE: Object = {

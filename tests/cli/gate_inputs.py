@@ -5,6 +5,7 @@ from pathlib import Path
 
 import yaml
 
+from tests.builders import inference_service
 from tests.cli.cli_runner import run
 from tests.simulator.manifests import PREREQUISITES
 
@@ -15,12 +16,9 @@ def service(version="v1", *, name="m", annotations=(), labels=(), **predictor):
     annotations = {"serving.kserve.io/deploymentMode": "Standard", **dict(annotations)}
     model = {"modelFormat": {"name": "plain"}, "storageUri": f"pvc://models/{version}"}
     metadata = {"name": name, "namespace": "team-a", "annotations": annotations}
-    return {
-        "apiVersion": "serving.kserve.io/v1beta1",
-        "kind": "InferenceService",
-        "metadata": {**metadata, "labels": dict(labels)},
-        "spec": {"predictor": {"model": model, **predictor}},
-    }
+    return inference_service(
+        {"predictor": {"model": model, **predictor}}, **metadata, labels=dict(labels)
+    )
 
 
 OPEN_ROUTE = {

@@ -2,16 +2,18 @@
 
 import yaml
 
+from tests.builders import inference_service
+
 
 def service(name="iris", namespace="lab", mode="Standard", uri="s3://m/1", **predictor):
     annotations = {"serving.kserve.io/deploymentMode": mode} if mode else {}
     model = {"modelFormat": {"name": "sklearn"}, "storageUri": uri}
-    return {
-        "apiVersion": "serving.kserve.io/v1beta1",
-        "kind": "InferenceService",
-        "metadata": {"name": name, "namespace": namespace, "annotations": annotations},
-        "spec": {"predictor": {"model": model, **predictor}},
-    }
+    return inference_service(
+        {"predictor": {"model": model, **predictor}},
+        name=name,
+        namespace=namespace,
+        annotations=annotations,
+    )
 
 
 def write(path, *objects):

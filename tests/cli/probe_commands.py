@@ -7,6 +7,7 @@ import pytest
 import yaml
 
 from ingressctl.cluster import probing
+from tests.builders import inference_service
 from tests.cli.cli_runner import run
 from tests.cli.compare_servers import serve
 from tests.cli.probe_gateways import respond
@@ -28,17 +29,13 @@ READY = '{"name": "iris", "ready": true}'
 def build_service(name="iris", mode="Standard", labels=(), annotations=(), **model):
     annotations = {"serving.kserve.io/deploymentMode": mode, **dict(annotations)}
     model = {"modelFormat": {"name": "sklearn"}, "storageUri": "gs://m/1", **model}
-    return {
-        "apiVersion": "serving.kserve.io/v1beta1",
-        "kind": "InferenceService",
-        "metadata": {
-            "name": name,
-            "namespace": "demo",
-            "labels": dict(labels),
-            "annotations": annotations,
-        },
-        "spec": {"predictor": {"model": model}},
-    }
+    return inference_service(
+        {"predictor": {"model": model}},
+        name=name,
+        namespace="demo",
+        labels=dict(labels),
+        annotations=annotations,
+    )
 
 
 def build_custom(name="iris", **options):

@@ -8,6 +8,7 @@ import yaml
 from ingressctl.api.knative import keys
 from ingressctl.api.kserve.inferenceservices import SOURCE_URI_ANNOTATION
 from tests import tiers
+from tests.builders import inference_service
 from tests.cli.cli_runner import run
 
 
@@ -16,16 +17,12 @@ def build_service(model, percent, **numbers):
     predictor = {"model": {"modelFormat": {"name": "sklearn"}, "storageUri": f"gs://{model}"}}
     if percent is not None:
         predictor["canaryTrafficPercent"] = percent
-    service = {
-        "apiVersion": "serving.kserve.io/v1beta1",
-        "kind": "InferenceService",
-        "metadata": {
-            "name": "m",
-            "namespace": "a",
-            "annotations": {"serving.kserve.io/deploymentMode": "Knative"},
-        },
-        "spec": {"predictor": predictor},
-    }
+    service = inference_service(
+        {"predictor": predictor},
+        name="m",
+        namespace="a",
+        annotations={"serving.kserve.io/deploymentMode": "Knative"},
+    )
     if numbers:
         status = {f"{key}Revision": f"m-predictor-{value:05}" for key, value in numbers.items()}
         service["status"] = {"components": {"predictor": status}}

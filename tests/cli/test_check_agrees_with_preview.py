@@ -10,6 +10,7 @@ from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.reconcile import registry
 from ingressctl.reconcile.admission import decisions
 from tests import tiers
+from tests.builders import inference_service
 from tests.cli.cli_runner import run
 from tests.cli.objects import MODEL, POD, build, edit
 
@@ -18,12 +19,8 @@ TEMPLATE = {"template": {"metadata": {"name": "oak-v1"}, "spec": POD}}
 KSERVICE = build("serving.knative.dev/v1", "Service", "oak", TEMPLATE)
 CONFIGURATION = build("serving.knative.dev/v1", "Configuration", "oak", TEMPLATE)
 REVISION = build("serving.knative.dev/v1", "Revision", "oak-v1", POD)
-SERVICE = build(
-    "serving.kserve.io/v1beta1",
-    "InferenceService",
-    "oak",
-    {"predictor": MODEL},
-    annotations={MODE: "Standard"},
+SERVICE = inference_service(
+    {"predictor": MODEL}, name="oak", namespace="lab", annotations={MODE: "Standard"}
 )
 FORMATS = {"supportedModelFormats": [{"name": "sklearn", "autoSelect": True}]}
 RUNTIME = build("serving.kserve.io/v1alpha1", "ServingRuntime", "sklearn", {**POD, **FORMATS})

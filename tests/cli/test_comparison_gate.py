@@ -14,6 +14,7 @@ from ingressctl.api.kserve.inferenceservices import InferenceService
 from ingressctl.api.kserve.rollout_plans import PlanError
 from ingressctl.api.kserve.rollouts import Comparison, Progress
 from ingressctl.sources.kserve.rollouts import target
+from tests.builders import inference_service
 from tests.cli import mesh_inputs as mesh
 from tests.cli.cli_runner import run
 from tests.unit.plan.installation.objects import RUNTIME
@@ -34,12 +35,12 @@ def build_service(plan=PLAN, version=2, **model):
 
     annotations = {"serving.kserve.io/deploymentMode": "Standard", rollouts.PLAN_ANNOTATION: plan}
     canary = {"trafficPercent": 0, "predictor": {"name": "blue", "model": build_model(version)}}
-    return {
-        "apiVersion": "serving.kserve.io/v1beta1",
-        "kind": "InferenceService",
-        "metadata": {"name": "m", "namespace": "a", "annotations": annotations},
-        "spec": {"predictor": {"model": build_model(1)}, "canary": [canary]},
-    }
+    return inference_service(
+        {"predictor": {"model": build_model(1)}, "canary": [canary]},
+        name="m",
+        namespace="a",
+        annotations=annotations,
+    )
 
 
 def run_offline(*args, objects):

@@ -4,6 +4,7 @@ import json
 
 import pytest
 
+from tests.builders import inference_service
 from tests.cli.cli_runner import run
 from tests.cli.conftest import alone  # noqa: F401
 
@@ -13,12 +14,9 @@ HOST = "iris.demo.example.com"
 def explain_beside_invalid_service(name, note):
     def build(name, annotations, **fields):
         model = {"containers": [{"name": "kserve-container", "image": "model:1"}]}
-        return {
-            "apiVersion": "serving.kserve.io/v1beta1",
-            "kind": "InferenceService",
-            "metadata": {"name": name, "namespace": "demo", "annotations": annotations},
-            "spec": {"predictor": {**model, **fields}},
-        }
+        return inference_service(
+            {"predictor": {**model, **fields}}, name=name, namespace="demo", annotations=annotations
+        )
 
     objects = build("iris", {}), build(name, {"note": note}, minReplicas=-1)
     text = "\n---\n".join(map(json.dumps, objects))

@@ -10,6 +10,7 @@ import pytest
 
 import ingressctl
 from tests import builders, large_inputs, tiers
+from tests.builders import inference_service
 from tests.cli import cli_runner
 
 SIZE = 12
@@ -24,7 +25,7 @@ def build(api_version, kind, name, spec):
 
 def build_model(name):
     spec = {"predictor": {"containers": [{"name": "kserve-container", "image": "model:1"}]}}
-    yield build("serving.kserve.io/v1beta1", "InferenceService", name, spec)
+    yield inference_service(spec, name=name, namespace="team")
     yield build("v1", "Service", f"{name}-other", {"ports": [{"port": 80}]})
 
 

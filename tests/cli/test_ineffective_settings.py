@@ -5,6 +5,7 @@ import json
 import pytest
 import yaml
 
+from tests.builders import inference_service
 from tests.cli.cli_runner import run
 from tests.cli.objects import GRAPH, MODEL, POD, build
 
@@ -72,9 +73,7 @@ def config(name, data):
 def test_scaling_of_an_inference_service(mode, annotations, fields, text):
     annotations = {"serving.kserve.io/deploymentMode": mode, **annotations}
     spec = {"predictor": {**MODEL, **fields}}
-    obj = build(
-        "serving.kserve.io/v1beta1", "InferenceService", "oak", spec, annotations=annotations
-    )
+    obj = inference_service(spec, name="oak", namespace="lab", annotations=annotations)
     assert_reported(list_findings("IC1402", obj), text)
 
 

@@ -12,6 +12,7 @@ from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Snapshot
 from ingressctl.plan.probe.addresses import Address, Gateway
 from ingressctl.plan.simulate import engine
+from tests.builders import inference_service
 from tests.cli.cli_runner import run
 from tests.cli.objects import POD, build
 from tests.unit.plan.checks import objects
@@ -19,7 +20,7 @@ from tests.unit.plan.checks.findings import NOW
 from tests.unit.plan.installation.objects import controller, deployment
 
 URL = "http://oak-predictor.lab.example.com/"
-SERVICE = build("serving.kserve.io/v1beta1", "InferenceService", "oak", {"predictor": POD})
+SERVICE = inference_service({"predictor": POD}, name="oak", namespace="lab")
 KSERVE = deployment("manager", {"control-plane": "kserve-controller-manager"}, namespace="kserve")
 ROLLOUTS = controller("--beside=kserve", "--write=rollouts")
 

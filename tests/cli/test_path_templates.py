@@ -4,6 +4,7 @@ import json
 
 import pytest
 
+from tests.builders import inference_service
 from tests.cli.cli_runner import run
 from tests.cli.objects import MODEL, POD, build
 
@@ -21,9 +22,7 @@ def write(folder, prefix, mode="Standard", **components):
     config = build("v1", "ConfigMap", "inferenceservice-config", None, namespace="kserve")
     config["data"] = {"ingress": json.dumps(ingress)}
     del config["spec"]
-    service = build(
-        "serving.kserve.io/v1beta1", "InferenceService", "oak", {"predictor": MODEL, **components}
-    )
+    service = inference_service({"predictor": MODEL, **components}, name="oak", namespace="lab")
     service["metadata"]["annotations"] = {"serving.kserve.io/deploymentMode": mode}
     path = folder / "all.yaml"
     path.write_text("\n---\n".join(map(json.dumps, (config, service))))

@@ -4,6 +4,7 @@ import pytest
 import yaml
 
 from ingressctl.api.kserve import rollouts
+from tests.builders import inference_service
 from tests.cli.cli_runner import run
 
 
@@ -23,10 +24,11 @@ def test_promote_is_refused_after_a_rollback(tmp_path, phase):
         message="gate up failed",
     )
     model = {
-        "apiVersion": "serving.kserve.io/v1beta1",
-        "kind": "InferenceService",
-        "metadata": {"name": "m", "annotations": annotations},
-        "spec": {"predictor": {"containers": [{"name": "kserve-container", "image": "m:1"}]}},
+        **inference_service(
+            {"predictor": {"containers": [{"name": "kserve-container", "image": "m:1"}]}},
+            name="m",
+            annotations=annotations,
+        ),
         "status": rollouts.with_progress({}, progress),
     }
     path = tmp_path / "model.yaml"

@@ -6,6 +6,7 @@ import pytest
 import yaml
 
 from ingressctl.core.provider_support import installed
+from tests.builders import inference_service
 from tests.cli.cli_runner import run
 
 MODEL = {"modelFormat": {"name": "sklearn"}, "storageUri": "gs://models/iris/1"}
@@ -21,15 +22,11 @@ PATH_TEMPLATE = "inferenceservice-config.ingress.pathTemplate=/{{ .Namespace }}/
     ],
 )
 def test_the_suggestion_follows_the_capabilities(spec, flags, code, names):
-    service = {
-        "apiVersion": "serving.kserve.io/v1beta1",
-        "kind": "InferenceService",
-        "metadata": {
-            "name": "iris",
-            "annotations": {"serving.kserve.io/deploymentMode": "Standard"},
-        },
-        "spec": {"predictor": {"model": MODEL}, **spec},
-    }
+    service = inference_service(
+        {"predictor": {"model": MODEL}, **spec},
+        name="iris",
+        annotations={"serving.kserve.io/deploymentMode": "Standard"},
+    )
     words = ("check", "-f", "-", "--against", "none", "--provider", "ingress", "-o", "json")
     done = run(*words, *flags, stdin=yaml.safe_dump(service).encode())
     advice = [item["help"] for item in json.loads(done.out)["findings"] if item["code"] == code]

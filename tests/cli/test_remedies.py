@@ -18,6 +18,7 @@ from ingressctl.core.controllers import controller, remedies
 from ingressctl.core.results.outcome import Finding
 from ingressctl.plan.checks import finding_report
 from tests import tiers
+from tests.builders import inference_service
 from tests.cli.cli_runner import run
 from tools.upstream import field_types
 
@@ -58,12 +59,11 @@ def check(setup, release, *, ingress=(), annotations=(), spec=(), mode="RawDeplo
             "deploy": json.dumps({"defaultDeploymentMode": mode}),
         },
     }
-    service = {
-        "apiVersion": "serving.kserve.io/v1beta1",
-        "kind": "InferenceService",
-        "metadata": {"name": "iris", "annotations": dict(annotations)},
-        "spec": {"predictor": {"model": MODEL, "minReplicas": 4}, **dict(spec)},
-    }
+    service = inference_service(
+        {"predictor": {"model": MODEL, "minReplicas": 4}, **dict(spec)},
+        name="iris",
+        annotations=dict(annotations),
+    )
     return check_text(setup, release, yaml.safe_dump_all([config, service]))
 
 

@@ -20,6 +20,7 @@ from ingressctl.core.source.canary_edits import CanaryError, Request
 from ingressctl.reconcile.admission import decisions
 from ingressctl.sources.kserve.canary_edits import actions
 from ingressctl.sources.kserve.rollouts import served_state
+from tests.builders import inference_service
 from tests.cli.cli_runner import run
 from tests.cli.rollout_states import ROLLOUTS, load, set_version, write
 from tests.refused_edits import allow_edit
@@ -38,12 +39,9 @@ def build_service(model, plan=STEPS, annotations=(), **fields):
     predictor = {"model": {"modelFormat": {"name": "sklearn"}, "storageUri": f"gs://m/{model}"}}
     if plan:
         annotations[rollouts.PLAN_ANNOTATION] = plan
-    return {
-        "apiVersion": "serving.kserve.io/v1beta1",
-        "kind": "InferenceService",
-        "metadata": {"name": "iris", "namespace": "demo", "annotations": annotations},
-        "spec": {"predictor": predictor | fields},
-    }
+    return inference_service(
+        {"predictor": predictor | fields}, name="iris", namespace="demo", annotations=annotations
+    )
 
 
 def preview(tmp_path, base, edit, *flags):

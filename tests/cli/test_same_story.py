@@ -9,6 +9,7 @@ from ingressctl.api.annotations import mistakes, registry, upstream_keys
 from ingressctl.finding_codes import codes
 from tests import tiers
 from tests.advice import situations
+from tests.builders import inference_service
 from tests.cli.cli_runner import run
 from tests.cli.objects import MODEL, POD, build
 
@@ -30,7 +31,7 @@ BROKEN_TEMPLATE = f"{NETWORK}.domain-template={{{{.Name}}}}.{{{{.IngressDomain}}
 
 def build_service(fields=(), **metadata):
     spec = {"predictor": {**MODEL, **dict(fields)}}
-    return build("serving.kserve.io/v1beta1", "InferenceService", "oak", spec, **metadata)
+    return inference_service(spec, name="oak", namespace="lab", **metadata)
 
 
 def build_config(name, data):

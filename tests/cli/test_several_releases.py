@@ -6,6 +6,7 @@ import pytest
 import yaml
 
 from ingressctl.plan.installation import controllers
+from tests.builders import inference_service
 from tests.cli.cli_runner import run
 from tests.unit.plan.checks.objects import config
 from tests.unit.plan.installation.objects import deployment, service, webhook
@@ -15,12 +16,12 @@ TEAMS = {"east": "team-a", "west": "team-b"}
 
 def build_model(namespace):
     annotations = {"serving.kserve.io/deploymentMode": "Standard"}
-    return {
-        "apiVersion": "serving.kserve.io/v1beta1",
-        "kind": "InferenceService",
-        "metadata": {"name": "iris", "namespace": namespace, "annotations": annotations},
-        "spec": {"predictor": {"containers": [{"name": "kserve-container", "image": "iris:1"}]}},
-    }
+    return inference_service(
+        {"predictor": {"containers": [{"name": "kserve-container", "image": "iris:1"}]}},
+        name="iris",
+        namespace=namespace,
+        annotations=annotations,
+    )
 
 
 def build_release(name, team, *, activators=1):

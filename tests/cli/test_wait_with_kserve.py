@@ -11,24 +11,21 @@ from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Snapshot
 from ingressctl.plan.simulate import engine
 from tests import builders
+from tests.builders import inference_service
 from tests.cli.cli_runner import run
 
 STANDARD = {"serving.kserve.io/deploymentMode": "Standard"}
 MODEL = {"modelFormat": {"name": "sklearn"}, "storageUri": "s3://m/1"}
-SERVICE = {
-    "apiVersion": "serving.kserve.io/v1beta1",
-    "kind": "InferenceService",
-    "metadata": {
-        "name": "m",
-        "namespace": "a",
-        "uid": "m",
-        "annotations": {**STANDARD, "serving.kserve.io/enable-tag-routing": "true"},
-    },
-    "spec": {
+SERVICE = inference_service(
+    {
         "predictor": {"model": MODEL},
         "canary": [{"trafficPercent": 0, "predictor": {"name": "blue", "model": MODEL}}],
     },
-}
+    name="m",
+    namespace="a",
+    uid="m",
+    annotations={**STANDARD, "serving.kserve.io/enable-tag-routing": "true"},
+)
 GRAPH = {
     "apiVersion": "serving.kserve.io/v1alpha1",
     "kind": "InferenceGraph",

@@ -5,6 +5,7 @@ import json
 import yaml
 
 from tests import builders
+from tests.builders import inference_service
 from tests.cli.cli_runner import run
 
 PRIVATE = {
@@ -30,12 +31,12 @@ spec:
 def service(name="iris", *, labels=None, uri="gs://m/1", canary=None, **predictor):
     model = {"model": {"modelFormat": {"name": "sklearn"}, "storageUri": uri}}
     canaries = [{"trafficPercent": canary, "predictor": {"name": "blue", **model}}]
-    return {
-        "apiVersion": "serving.kserve.io/v1beta1",
-        "kind": "InferenceService",
-        "metadata": {"name": name, "namespace": "ns", "labels": labels or {}},
-        "spec": {"predictor": model | predictor, **({"canary": canaries} if canary else {})},
-    }
+    return inference_service(
+        {"predictor": model | predictor, **({"canary": canaries} if canary else {})},
+        name=name,
+        namespace="ns",
+        labels=labels or {},
+    )
 
 
 def virtual_service(name, host, *, gateway="ns/public", prefix="/", backend=""):

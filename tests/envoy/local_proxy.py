@@ -15,6 +15,7 @@ from ingressctl.proxy.local.backend_manager import LoadedInput
 from ingressctl.proxy.local.envoy import EnvoyError
 from ingressctl.proxy.local.up import InputProblem, InvalidInputError, UpOptions, UpRunner
 from ingressctl.reconcile import registry
+from tests.builders import inference_service
 from tests.ports import allocate_port
 
 TIMEOUT_SECONDS = 90
@@ -34,10 +35,11 @@ def manifest(**changes: str) -> str:
         "data": {"ingress": ingress, "deploy": '{"defaultDeploymentMode": "Standard"}'},
     }
     service = {
-        "apiVersion": "serving.kserve.io/v1beta1",
-        "kind": "InferenceService",
-        "metadata": {"name": "m", "namespace": "ns"},
-        "spec": {"predictor": {"containers": [{"name": "kserve-container", "image": "m"}]}},
+        **inference_service(
+            {"predictor": {"containers": [{"name": "kserve-container", "image": "m"}]}},
+            name="m",
+            namespace="ns",
+        ),
         "status": {"conditions": [{"type": "PredictorReady", "status": "True"}]},
     }
     backend = {

@@ -15,6 +15,7 @@ import yaml
 from ingressctl.core.model import Service
 from ingressctl.core.settings import Settings
 from ingressctl.proxy.local import backends
+from tests.builders import inference_service
 from tests.envoy.local_proxy import TIMEOUT_SECONDS, Running, manifest, running
 
 READY = Settings(provider="envoy", assume="ready")
@@ -260,12 +261,12 @@ async def test_the_log_keeps_the_parallel_steps_of_an_ensemble_apart(tmp_path: P
     names = ("cats", "dogs", "owls")
     knative = {"serving.kserve.io/deploymentMode": "Knative"}
     services = [
-        {
-            "apiVersion": "serving.kserve.io/v1beta1",
-            "kind": "InferenceService",
-            "metadata": {"name": name, "namespace": "ns", "annotations": knative},
-            "spec": {"predictor": {"containers": [{"name": "kserve-container", "image": name}]}},
-        }
+        inference_service(
+            {"predictor": {"containers": [{"name": "kserve-container", "image": name}]}},
+            name=name,
+            namespace="ns",
+            annotations=knative,
+        )
         for name in names
     ]
     steps = [{"name": name, "serviceName": name} for name in names]

@@ -3,6 +3,7 @@
 import pytest
 import yaml
 
+from tests.builders import inference_service
 from tests.cli.cli_runner import run
 from tests.kingress import builders
 from tests.kingress.builders import kingress, rule, split
@@ -27,9 +28,7 @@ def invoke(tmp_path):
 def build_service(namespace, meta):
     meta = {**meta, "annotations": {"serving.kserve.io/deploymentMode": "Standard"}}
     spec = {"predictor": {"containers": [{"name": "kserve-container", "image": "model"}]}}
-    return builders.build(
-        "serving.kserve.io/v1beta1", "InferenceService", "iris", namespace, meta=meta, spec=spec
-    )
+    return inference_service(spec, name="iris", namespace=namespace, **meta)
 
 
 @pytest.mark.parametrize(

@@ -12,6 +12,7 @@ from ingressctl.core.snapshot import Snapshot
 from ingressctl.plan.installation import controllers
 from ingressctl.plan.simulate import engine
 from tests import builders
+from tests.builders import inference_service
 
 MODE = "serving.kserve.io/deploymentMode"
 MODEL = {"modelFormat": {"name": "sklearn"}, "storageUri": "s3://m/1"}
@@ -20,12 +21,12 @@ CANARY = [{"trafficPercent": 30, "predictor": {"name": "blue", "model": MODEL}}]
 
 def service(mode="RawDeployment", annotations=None, predictor=None, **spec):
     annotations = ({MODE: mode} if mode else {}) | (annotations or {})
-    return {
-        "apiVersion": "serving.kserve.io/v1beta1",
-        "kind": "InferenceService",
-        "metadata": {"name": "m", "namespace": "a", "annotations": annotations},
-        "spec": {"predictor": predictor or {"model": MODEL}, **spec},
-    }
+    return inference_service(
+        {"predictor": predictor or {"model": MODEL}, **spec},
+        name="m",
+        namespace="a",
+        annotations=annotations,
+    )
 
 
 def stored(obj, **status):

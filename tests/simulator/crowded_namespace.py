@@ -5,6 +5,7 @@ import json
 from collections import Counter
 from unittest import mock
 
+from tests.builders import inference_service
 from tests.kingress.builders import build
 from tests.simulator import installations
 from tests.simulator.cluster import Cluster
@@ -23,7 +24,7 @@ def build_service(name, model="v1", **more):
     canary = {"trafficPercent": 20, "predictor": {**build_predictor("v2"), "name": "next"}}
     meta = {"annotations": {**_MODE, "serving.kserve.io/enable-tag-routing": "true"}}
     spec = {"predictor": build_predictor(model), "canary": [canary], **more}
-    return build("serving.kserve.io/v1beta1", "InferenceService", name, meta=meta, spec=spec)
+    return inference_service(spec, name=name, namespace="team-a", **meta)
 
 
 def build_graph(suffix=_FIRST, **more):

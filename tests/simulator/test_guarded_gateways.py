@@ -10,6 +10,7 @@ from ingressctl.api.refs import Ref, ref_of
 from ingressctl.reconcile.guard.approval import APPROVAL
 from ingressctl.reconcile.resources import rbac
 from tests import tiers
+from tests.builders import inference_service
 from tests.kingress.builders import build
 from tests.simulator import installations
 from tests.simulator.cluster import Cluster
@@ -26,9 +27,7 @@ def build_service(name, mode, labels=()):
     model["env"] = [{"name": "VERSION", "value": "v1"}]
     meta = {"annotations": {"serving.kserve.io/deploymentMode": mode}, "labels": dict(labels)}
     spec = {"predictor": {"model": model}}
-    return build(
-        "serving.kserve.io/v1beta1", "InferenceService", name, NAMESPACE, meta=meta, spec=spec
-    )
+    return inference_service(spec, name=name, namespace=NAMESPACE, **meta)
 
 
 @contextmanager

@@ -4,6 +4,7 @@ import json
 
 import pytest
 
+from tests.builders import inference_service
 from tests.cli.cli_runner import run
 from tests.simulator import installations
 from tests.simulator.cluster import Cluster
@@ -21,12 +22,12 @@ def predictor(version, **fields):
 def service(version, mode, plan=None, **spec):
     annotations = {"serving.kserve.io/deploymentMode": mode}
     annotations |= {"ingressctl.dev/rollout": json.dumps(plan)} if plan else {}
-    return {
-        "apiVersion": "serving.kserve.io/v1beta1",
-        "kind": "InferenceService",
-        "metadata": {"name": "m", "namespace": NAMESPACE, "annotations": annotations},
-        "spec": {"predictor": predictor(version), **spec},
-    }
+    return inference_service(
+        {"predictor": predictor(version), **spec},
+        name="m",
+        namespace=NAMESPACE,
+        annotations=annotations,
+    )
 
 
 def release(mode, version, pause):

@@ -4,6 +4,7 @@ import json
 
 import pytest
 
+from tests.builders import inference_service
 from tests.cli.cli_runner import run
 from tests.cli.objects import MODEL, build
 
@@ -19,7 +20,7 @@ APPLICATION = build(
 
 def build_object(name):
     if name in MODELS:
-        return build("serving.kserve.io/v1beta1", "InferenceService", name, {"predictor": MODEL})
+        return inference_service({"predictor": MODEL}, name=name, namespace="lab")
     return build("gateway.networking.k8s.io/v1", "HTTPRoute", name, {})
 
 

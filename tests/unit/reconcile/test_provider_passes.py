@@ -12,6 +12,7 @@ from ingressctl.core.snapshot import Snapshot
 from ingressctl.core.status import conditions, route_status
 from ingressctl.plan.simulate import engine
 from tests import builders
+from tests.builders import inference_service
 from tests.kingress.builders import build
 
 ALONE = Settings(assume="ready", write=frozenset({"routes", "workloads"}))
@@ -27,9 +28,7 @@ PAIRS = [(first, second) for first in KINDS for second in KINDS if first != seco
 def build_service(annotations=None, labels=None):
     meta = {"annotations": annotations or {}, "labels": labels or {}}
     spec = {"predictor": {"containers": [{"name": "kserve-container", "image": "iris:1"}]}}
-    return build(
-        "serving.kserve.io/v1beta1", "InferenceService", "iris", "ml", meta=meta, spec=spec
-    )
+    return inference_service(spec, name="iris", namespace="ml", **meta)
 
 
 def reconcile(

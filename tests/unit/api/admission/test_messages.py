@@ -8,15 +8,11 @@ import pytest
 from ingressctl.api.admission import schema
 from ingressctl.api.formats.messages import pydantic_errors
 from ingressctl.api.kserve.models.inferenceservices import InferenceService
+from tests.builders import inference_service
 
 
 def remedies(predictor: dict[str, Any]) -> list[str]:
-    obj = {
-        "apiVersion": "serving.kserve.io/v1beta1",
-        "kind": "InferenceService",
-        "metadata": {"name": "iris"},
-        "spec": {"predictor": predictor},
-    }
+    obj = inference_service({"predictor": predictor}, name="iris")
     _, refusals = schema.parse(InferenceService, obj)
     return [refusal.remedy for refusal in refusals]
 

@@ -9,6 +9,7 @@ from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Snapshot
 from ingressctl.plan.simulate import engine
 from ingressctl.reconcile.resources import cache_filter
+from tests.builders import inference_service
 
 STATUSES: list[Any] = [
     [],
@@ -24,10 +25,12 @@ STATUSES: list[Any] = [
 @pytest.mark.parametrize("status", STATUSES)
 def test_malformed_status_is_rebuilt(status: Any) -> None:
     obj = {
-        "apiVersion": "serving.kserve.io/v1beta1",
-        "kind": "InferenceService",
-        "metadata": {"name": "iris", "namespace": "a", "uid": "1"},
-        "spec": {"predictor": {"containers": [{"name": "kserve-container", "image": "m"}]}},
+        **inference_service(
+            {"predictor": {"containers": [{"name": "kserve-container", "image": "m"}]}},
+            name="iris",
+            namespace="a",
+            uid="1",
+        ),
         "status": status,
     }
     world = Snapshot.of([obj])

@@ -7,10 +7,11 @@ from ingressctl.core.snapshot import Snapshot
 from ingressctl.plan.coverage import objects
 from ingressctl.plan.coverage.objects import Accounting, ObjectChange
 from tests import llm_manifests as m
+from tests.builders import inference_service
 from tests.cli.objects import edit
 
 PREDICTOR = {"containers": [{"name": "kserve-container", "image": "model:1"}]}
-MODEL = m.build("serving.kserve.io/v1beta1", "InferenceService", "iris", {"predictor": PREDICTOR})
+MODEL = inference_service({"predictor": PREDICTOR}, name="iris", namespace="lab")
 ROUTE = m.route("iris", {"name": "iris-predictor", "port": 80})
 
 

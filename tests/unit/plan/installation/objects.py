@@ -1,17 +1,14 @@
 """The objects of an installed release."""
 
 from ingressctl.plan.installation import controllers
+from tests.builders import inference_service
 
-MODEL = {
-    "apiVersion": "serving.kserve.io/v1beta1",
-    "kind": "InferenceService",
-    "metadata": {
-        "name": "iris",
-        "namespace": "team-a",
-        "annotations": {"serving.kserve.io/deploymentMode": "Standard"},
-    },
-    "spec": {"predictor": {"sklearn": {"storageUri": "s3://models/iris"}}},
-}
+MODEL = inference_service(
+    {"predictor": {"sklearn": {"storageUri": "s3://models/iris"}}},
+    name="iris",
+    namespace="team-a",
+    annotations={"serving.kserve.io/deploymentMode": "Standard"},
+)
 RUNTIME = {
     "apiVersion": "serving.kserve.io/v1alpha1",
     "kind": "ClusterServingRuntime",

@@ -8,6 +8,7 @@ from ingressctl.core.results.outcome import Origin
 from ingressctl.core.snapshot import Snapshot
 from ingressctl.plan.manifests import last_applied, overlay
 from ingressctl.plan.manifests.loader import Document
+from tests.builders import inference_service
 
 HELM = {"meta.helm.sh/release-name": "shop", "meta.helm.sh/release-namespace": "ns"}
 WRITTEN = {"selector": {"app": "a"}, "ports": [{"port": 80, "targetPort": 8080}]}
@@ -71,12 +72,7 @@ def test_an_envoy_proxy_keeps_the_defaults_of_its_crd(level, is_kept):
 
 
 def model(predictor, **metadata):
-    return {
-        "apiVersion": "serving.kserve.io/v1beta1",
-        "kind": "InferenceService",
-        "metadata": {"name": "a", "namespace": "ns", **metadata},
-        "spec": {"predictor": predictor},
-    }
+    return inference_service({"predictor": predictor}, name="a", namespace="ns", **metadata)
 
 
 def owns(manager, operation, *names):

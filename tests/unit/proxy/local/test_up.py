@@ -14,17 +14,15 @@ from ingressctl.plan.manifests.loader import Document
 from ingressctl.proxy.local.backend_manager import LoadedInput
 from ingressctl.proxy.local.up import UpOptions, UpRunner
 from ingressctl.reconcile import registry
+from tests.builders import inference_service
 
 
 def service(**predictor: Any) -> dict[str, Any]:
     """A service that counts as ready."""
     containers = [{"name": "kserve-container", "image": "m"}]
-    return {
-        "apiVersion": "serving.kserve.io/v1beta1",
-        "kind": "InferenceService",
-        "metadata": {"name": "m", "namespace": "ns"},
-        "spec": {"predictor": {"containers": containers, **predictor}},
-    }
+    return inference_service(
+        {"predictor": {"containers": containers, **predictor}}, name="m", namespace="ns"
+    )
 
 
 def configuration(**ingress: Any) -> dict[str, Any]:

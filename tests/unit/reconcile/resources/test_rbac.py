@@ -19,6 +19,7 @@ from ingressctl.reconcile import pipeline
 from ingressctl.reconcile.resources import kinds, rbac
 from ingressctl.sources import registry
 from tests import worlds
+from tests.builders import inference_service
 from tools import chart
 
 NOW = datetime(2026, 1, 1, tzinfo=UTC)
@@ -29,12 +30,12 @@ BY_PLURAL = {(item.group, item.plural): item.identity for item in (*kinds.RESOUR
 ROUTES: frozenset[Part] = frozenset({"routes"})
 BOTH: frozenset[Part] = frozenset({"routes", "workloads"})
 
-FETCHED_ELSEWHERE = {
-    "apiVersion": "serving.kserve.io/v1beta1",
-    "kind": "InferenceService",
-    "metadata": {"name": "elsewhere", "namespace": "team-a", "uid": "uid-elsewhere"},
-    "spec": {"predictor": {"sklearn": {"storageUri": "my://model"}}},
-}
+FETCHED_ELSEWHERE = inference_service(
+    {"predictor": {"sklearn": {"storageUri": "my://model"}}},
+    name="elsewhere",
+    namespace="team-a",
+    uid="uid-elsewhere",
+)
 """Its model lies where only a ClusterStorageContainer could fetch it."""
 
 STOPPING = {

@@ -18,6 +18,7 @@ from ingressctl.reconcile.pipeline import ReconcileResult
 from ingressctl.reconcile.writes import gateway_probes, propagation
 from ingressctl.reconcile.writes.gateway_probes import GatewayProbe, ProbeResult
 from ingressctl.reconcile.writes.propagation import ApplyContext
+from tests.builders import inference_service
 from tests.unit.reconcile.writes import plans
 
 NOW = datetime(2026, 1, 1, tzinfo=UTC)
@@ -27,12 +28,12 @@ YES, NO, NOTHING = (
     ProbeResult("no", follows=False),
     ProbeResult("nothing"),
 )
-SERVICE: dict[str, Any] = {
-    "apiVersion": "serving.kserve.io/v1beta1",
-    "kind": "InferenceService",
-    "metadata": {"name": "iris", "namespace": "team-a", "uid": "1"},
-    "spec": {"predictor": {"containers": [{"name": "kserve-container", "image": "m"}]}},
-}
+SERVICE: dict[str, Any] = inference_service(
+    {"predictor": {"containers": [{"name": "kserve-container", "image": "m"}]}},
+    name="iris",
+    namespace="team-a",
+    uid="1",
+)
 
 
 def world(**status: Any) -> Snapshot:

@@ -13,6 +13,7 @@ from ingressctl.core.snapshot import Snapshot
 from ingressctl.plan.simulate import engine, serving_storage
 from ingressctl.reconcile import pipeline, registry
 from ingressctl.sources.kserve.inferencegraph import reconcile as graphs
+from tests.builders import inference_service
 
 NOW = datetime(2026, 1, 1, tzinfo=UTC)
 BOTH: frozenset[Part] = frozenset({"routes", "workloads"})
@@ -86,10 +87,9 @@ def service(name: str = "iris", address: str = "http://iris.team-a.svc", **model
     """Build an InferenceService. An empty `address` leaves its status empty."""
     predictor = {"model": {"modelFormat": {"name": "sklearn"}, "storageUri": "s3://x", **model}}
     return {
-        "apiVersion": "serving.kserve.io/v1beta1",
-        "kind": "InferenceService",
-        "metadata": {"name": name, "namespace": "team-a", "annotations": dict(STANDARD)},
-        "spec": {"predictor": predictor},
+        **inference_service(
+            {"predictor": predictor}, name=name, namespace="team-a", annotations=dict(STANDARD)
+        ),
         "status": {"address": {"url": address}} if address else {},
     }
 

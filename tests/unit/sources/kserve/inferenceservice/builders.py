@@ -13,6 +13,7 @@ from ingressctl.core.settings import Part, Settings
 from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.reconcile import pipeline, registry
 from ingressctl.sources.kserve.inferenceservice import reconcile as kserve
+from tests.builders import inference_service
 
 NOW = datetime(2026, 1, 1, tzinfo=UTC)
 EVERYTHING = frozenset[Part](("routes", "workloads"))
@@ -45,12 +46,8 @@ def model(name: str = "sklearn", **fields: Any) -> dict[str, Any]:
 
 
 def service(spec: Mapping[str, Any], **meta: Any) -> Raw:
-    return {
-        "apiVersion": "serving.kserve.io/v1beta1",
-        "kind": "InferenceService",
-        "metadata": {"name": "iris", "namespace": "team-a", "uid": UID, **meta},
-        "spec": dict(spec),
-    }
+    metadata = {"name": "iris", "namespace": "team-a", "uid": UID, **meta}
+    return inference_service(dict(spec), **metadata)
 
 
 def runtime(name: str, *formats: Mapping[str, Any], **spec: Any) -> Raw:

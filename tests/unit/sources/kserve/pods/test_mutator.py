@@ -7,6 +7,7 @@ import pytest
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Snapshot
 from ingressctl.sources.kserve.pods import mutator
+from tests.builders import inference_service
 from tests.unit.sources.kserve.pods.builders import (
     account,
     config,
@@ -163,12 +164,9 @@ def test_the_logger_knows_the_generated_pod_name():
 
 
 def with_logger(logger, **spec):
-    return {
-        "apiVersion": "serving.kserve.io/v1beta1",
-        "kind": "InferenceService",
-        "metadata": {"name": "iris", "namespace": "team-a"},
-        "spec": {"predictor": {"logger": logger}, **spec},
-    }
+    return inference_service(
+        {"predictor": {"logger": logger}, **spec}, name="iris", namespace="team-a"
+    )
 
 
 def test_logger_storage_of_the_wrong_type_refuses_the_pod():

@@ -7,13 +7,13 @@ from ingressctl.api.kserve import held_canaries, inferenceservices
 from ingressctl.api.refs import Ref, annotations_of, ref_of
 from ingressctl.core.kinds import CONFIG_MAP, HTTP_ROUTE, SERVICE
 from ingressctl.core.routing import alias_service
-from ingressctl.plan.simulate import kserve_controller
-from ingressctl.reconcile import pipeline, registry
+from ingressctl.reconcile import registry
 from tests.simulator.cluster import Cluster
 from tests.simulator.controller import Process
 from tests.simulator.gitops.webhooks import Webhooks
+from tests.simulator.kserve.alone import RoutingKServe
 from tests.simulator.kserve.cluster import KServeInstallation
-from tests.simulator.kserve.controller import MANAGER, KServe
+from tests.simulator.kserve.controller import MANAGER
 from tests.simulator.manifests import PREREQUISITES
 from tests.simulator.tagged_callers import NAMESPACE, TRANSFORMER, build, measure, model
 
@@ -35,23 +35,6 @@ class AliasInstallation(KServeInstallation):
             del ingress[key]
         config["data"]["ingress"] = json.dumps({**ingress, "enableGatewayApi": True})
         return [config, *others]
-
-
-class RoutingKServe(KServe):
-    """Also writes the HTTPRoutes that `preview` predicts for KServe, after the workloads."""
-
-    async def _reconcile(self, obj):
-        await super()._reconcile(obj)
-        if (stored := self._api.objects.get(ref_of(obj))) is None:
-            return
-        settings = self._cluster.installation.settings.with_setup("kserve")
-        source = pipeline.SOURCES[ref_of(obj).group_kind]
-        seen, source = kserve_controller.adapt(stored, source, settings)
-        result = pipeline.reconcile_one(
-            seen, source, self._cluster.snapshot, settings, now=self._api.now()
-        )
-        for route in result.output.objects:
-            self._write(ref_of(route), route)
 
 
 class AliasCluster(Cluster):

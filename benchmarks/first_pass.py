@@ -22,8 +22,9 @@ from ingressctl.cluster.cache.cluster_cache import ClusterCache
 from ingressctl.cluster.client import codec
 from ingressctl.cluster.controller.manager import GC_THRESHOLDS
 from ingressctl.cluster.workqueue import Priority
+from ingressctl.core.lookups import ObjectLookup
 from ingressctl.core.settings import Settings
-from ingressctl.core.snapshot import Lookup, Snapshot
+from ingressctl.core.snapshot import Snapshot
 from ingressctl.core.status import conditions
 from ingressctl.core.store.serialization import ObjectScanner
 from ingressctl.plan.simulate import engine
@@ -147,7 +148,7 @@ def measure_first_pass(objects: list[bytes], additional: Sequence[str] = ()) -> 
             now=NOW,
             providers=providers,
         )
-        cache.store.record_lookups(ref, (*step.lookups, Lookup("get", ref, True)))
+        cache.store.record_lookups(ref, (*step.lookups, ObjectLookup("get", ref, True)))
         plan = planner.build_plan(
             obj,
             step,

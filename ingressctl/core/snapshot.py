@@ -8,11 +8,11 @@ import bisect
 from collections.abc import Callable, Container, Iterable, Iterator, Mapping, Sequence
 from datetime import datetime
 from functools import lru_cache
-from typing import Any, Literal, NamedTuple
+from typing import Any, NamedTuple
 
 from ingressctl.api.calls import DECLARING_KINDS, Call, CallIndex
 from ingressctl.api.formats.go.budget import Budget
-from ingressctl.api.kinds import CONFIG_MAP, INFERENCE_SERVICE
+from ingressctl.api.kinds import INFERENCE_SERVICE
 from ingressctl.api.kserve.derived_names import ALIAS_SUFFIX
 from ingressctl.api.kserve.kserve_controller import CONFIG_NAME
 from ingressctl.api.records import replace
@@ -27,6 +27,7 @@ from ingressctl.api.refs import (
     ref_of,
     without_status,
 )
+from ingressctl.core.lookups import ClaimsLookup, KindScope, ListLookup, Lookup, ObjectLookup
 from ingressctl.core.model import Route
 from ingressctl.core.projections import Projection
 from ingressctl.core.provider import Provider
@@ -64,10 +65,6 @@ class Claimant(NamedTuple):
 
     kind: Kind
     of: Callable[[Raw, Reader], tuple[Claim, ...]]
-
-
-KindScope = tuple[str, str, str | None]
-"""(group, kind, namespace). A namespace of None means all namespaces."""
 
 
 class Snapshot:
@@ -255,54 +252,6 @@ def precedence(claim: Claim) -> tuple[bool, bool, bool, str, str, str]:
     )
 
 
-LookupKind = Literal[
-    "get", "manifest", "exists", "owned", "callers", "list", "holds", "config", "claims"
-]
-
-
-class Lookup(Value, frozen=True, cache_hash=True):
-    """A recorded lookup, and whether it found anything.
-
-    `key` identifies it among those of the same `what`. Read its parts through the properties:
-
-        what                                   key                                 properties
-        get, manifest, exists, owned, callers  a Ref                               ref, scope
-        list                                   (group, kind, namespace, labels)    scope, labels
-        holds, from `Reader.has_any`           (group, kind, namespace)            scope
-        config                                 (namespace, name, key)              ref, scope
-        claims                                 (host,)                             host
-
-    A get or a list with a `projection` depends only on what that returns for each object.
-    """
-
-    what: LookupKind
-    key: tuple[Any, ...]
-    found: bool
-    projection: Projection[object] | None = None
-
-    @property
-    def ref(self) -> Ref:
-        """The object that was read, or whose children or callers were."""
-        if self.what == "config":
-            return Ref(*CONFIG_MAP, *self.key[:2])
-        return self.key if isinstance(self.key, Ref) else Ref(*self.key)
-
-    @property
-    def scope(self) -> KindScope:
-        """The group, kind and namespace that were read. The namespace None stands for all."""
-        return (self.ref if self.what == "config" else self.key)[:3]
-
-    @property
-    def labels(self) -> tuple[tuple[str, str], ...]:
-        """The sorted label selector of a list."""
-        return tuple(self.key[3])
-
-    @property
-    def host(self) -> str:
-        """The host whose claims were read."""
-        return str(self.key[0])
-
-
 Derivations = dict[Any, tuple[Any, Mapping[Lookup, None]]]
 """Derived values by key, each with the lookups that it depends on."""
 
@@ -361,19 +310,19 @@ class Reader:
     def get(self, ref: Ref) -> Raw | None:
         """Return the object or None, recording the lookup in both cases."""
         obj = self._front.get(ref) or self.snapshot.get(ref)
-        self.lookups[Lookup("get", ref, obj is not None)] = None
+        self.lookups[ObjectLookup("get", ref, obj is not None)] = None
         return obj
 
     def get_manifest(self, ref: Ref) -> Raw | None:
         """Return the object without its status, so that a status update causes no reconcile."""
         obj = self._front.get(ref) or self.snapshot.get(ref)
-        self.lookups[Lookup("manifest", ref, obj is not None)] = None
+        self.lookups[ObjectLookup("manifest", ref, obj is not None)] = None
         return None if obj is None else without_status(obj)
 
     def project[T](self, ref: Ref, projection: Projection[T]) -> T | None:
         """Return the projection of an object, or None. Other changes to it cause no reconcile."""
         obj = self._front.get(ref) or self.snapshot.get(ref)
-        self.lookups[Lookup("get", ref, obj is not None, projection)] = None
+        self.lookups[ObjectLookup("get", ref, obj is not None, projection)] = None
         return None if obj is None else projection(obj)
 
     def project_all[T](
@@ -402,13 +351,13 @@ class Reader:
         key = (build, kind, namespace)
         index = stored.derived(key, lambda reader: build(reader.list(kind, namespace)))
         found = self.snapshot.has_any(kind, namespace)
-        self.lookups[Lookup("list", (*kind, namespace, ()), found, projection)] = None
+        self.lookups[ListLookup("list", (*kind, namespace), found, projection)] = None
         return index
 
     def exists(self, ref: Ref) -> bool:
         """Return whether the object exists, without depending on its content."""
         found = self._front.get(ref) is not None or self.snapshot.get(ref) is not None
-        self.lookups[Lookup("exists", ref, found)] = None
+        self.lookups[ObjectLookup("exists", ref, found)] = None
         return found
 
     def list(
@@ -431,13 +380,14 @@ class Reader:
         if self._front is not _NO_OVERLAY and (front := self._front.list(kind, namespace, labels)):
             found = _merge_objects(found, front)
         selector = tuple(sorted((labels or {}).items()))
-        self.lookups[Lookup("list", (*kind, namespace, selector), bool(found), projection)] = None
+        lookup = ListLookup("list", (*kind, namespace), bool(found), projection, selector)
+        self.lookups[lookup] = None
         return found
 
     def has_any(self, kind: Kind, namespace: str | None = None) -> bool:
         """Return whether any object of a kind exists, without depending on which."""
         found = self.snapshot.has_any(kind, namespace) or self._front.has_any(kind, namespace)
-        self.lookups[Lookup("holds", (*kind, namespace), found)] = None
+        self.lookups[ListLookup("holds", (*kind, namespace), found)] = None
         return found
 
     def owned(self, owner: Owner, *, but: Container[Ref] = ()) -> tuple[Raw, ...]:
@@ -449,7 +399,7 @@ class Reader:
         found = self.snapshot.owned(owner, but=but)
         if self.settings.has_only_rollouts:
             found = tuple(obj for obj in found if not self._is_left_to_kserve(obj, owner))
-        self.lookups[Lookup("owned", owner.ref, bool(found))] = None
+        self.lookups[ObjectLookup("owned", owner.ref, bool(found))] = None
         return found
 
     def _is_left_to_kserve(self, obj: Raw, owner: Owner) -> bool:
@@ -464,7 +414,7 @@ class Reader:
         if self._front is not _NO_OVERLAY:
             kept = (call for call in found if self._front.get(call.ref) is None)
             found = (*kept, *self._front.list_calls_to(target))
-        self.lookups[Lookup("callers", target, bool(found))] = None
+        self.lookups[ObjectLookup("callers", target, bool(found))] = None
         for kind in DECLARING_KINDS:  # so that nothing is pruned while their lists are incomplete
             if kind != INFERENCE_SERVICE and kind not in self.settings.absent:
                 self.has_any(kind, target.namespace)
@@ -521,7 +471,7 @@ class Reader:
         ref = Ref("", "ConfigMap", namespace, name)
         obj = self._front.get(ref) or self.snapshot.get(ref)
         value = ((obj or {}).get("data") or {}).get(key)
-        self.lookups[Lookup("config", (namespace, name, key), value is not None)] = None
+        self.lookups[ObjectLookup("config", ref, value is not None, data_key=key)] = None
         return value if value is None or isinstance(value, str) else str(value)
 
     def kserve_config(self, key: str) -> str | None:
@@ -530,7 +480,7 @@ class Reader:
 
     def claims(self, host: str) -> tuple[Claim, ...]:
         """Return the claims on `host`, with the winner first, and record the lookup."""
-        self.lookups[Lookup("claims", (host,), True)] = None
+        self.lookups[ClaimsLookup(host)] = None
         return self.snapshot.claims(host, settings=self.settings, claimants=self.claimants)
 
     def requeue_after(self, seconds: float) -> None:

@@ -18,6 +18,7 @@ from ingressctl.api.refs import (
 )
 from ingressctl.api.schemas import shapes
 from ingressctl.core.kinds import SERVICE
+from ingressctl.core.lookups import Lookup
 from ingressctl.core.provider import Provider, ProviderOutput
 from ingressctl.core.results.gateway_waits import GatewayWait
 from ingressctl.core.results.outcome import (
@@ -29,7 +30,7 @@ from ingressctl.core.results.outcome import (
     unreadable,
 )
 from ingressctl.core.settings import Settings
-from ingressctl.core.snapshot import Claimant, Kind, Lookup, Reader, Snapshot
+from ingressctl.core.snapshot import Claimant, Kind, Reader, Snapshot
 from ingressctl.core.source.interface import Reconcile
 from ingressctl.core.source.write_policy import ROUTED, Translator, WritePolicy
 from ingressctl.core.status import conditions, route_record, route_status

@@ -17,8 +17,9 @@ import pytest
 from ingressctl.api.formats.merge_patch import apply_merge_patch
 from ingressctl.api.refs import Raw, Ref, owner_of, ref_of
 from ingressctl.core.compat.differences import BETTER, Compat
+from ingressctl.core.lookups import ListLookup, ObjectLookup
 from ingressctl.core.settings import Settings
-from ingressctl.core.snapshot import Lookup, Reader, Snapshot
+from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.core.store.dependencies import DependencyTracker
 from ingressctl.core.store.object_store import ObjectStore
 from ingressctl.reconcile import pipeline, registry
@@ -86,7 +87,7 @@ def test_existence_lookup_requeues_only_when_its_result_changes() -> None:
         Ref("", "Service", "a", "one"),
         Ref("", "Service", "a", "two"),
     )
-    store.record_lookups("asker", [Lookup("holds", ("", "Service", "a"), False)])
+    store.record_lookups("asker", [ListLookup("holds", ("", "Service", "a"), False)])
     assert store.apply_changes([(one, _bare(one))]) == {"asker"}
     assert store.apply_changes([(two, _bare(two))]) == set()
     assert store.apply_changes([(one, None)]) == set()
@@ -111,10 +112,10 @@ def test_manifest_lookup_requeues_for_everything_but_the_status() -> None:
 def test_stale_dependencies_are_dropped() -> None:
     """Otherwise the index would grow with every service that ever existed."""
     dependencies = DependencyTracker()
-    listed = Lookup("list", ("", "Service", "a", ()), False)
+    listed = ListLookup("list", ("", "Service", "a"), False)
     for number in range(10):
-        own = Lookup("get", Ref("", "Service", "a", f"s-{number}"), False)
-        dependencies.record("asker", [own, listed, Lookup("get", own.key, True)])
+        own = ObjectLookup("get", Ref("", "Service", "a", f"s-{number}"), False)
+        dependencies.record("asker", [own, listed, ObjectLookup("get", own.ref, True)])
         assert len(dependencies) == 2
     dependencies.forget("asker")
     assert len(dependencies) == 0
@@ -139,7 +140,7 @@ class _Follower:
                 self.store.forget(ref)
                 continue
             step = _step(obj, self.store, self.settings)
-            self.store.record_lookups(ref, (*step.lookups, Lookup("get", ref, True)))
+            self.store.record_lookups(ref, (*step.lookups, ObjectLookup("get", ref, True)))
             self.steps[ref] = step
 
 

@@ -15,11 +15,11 @@ from ingressctl.api.refs import Kind, Raw, Ref, annotations_of, labels_of
 from ingressctl.cluster.cache.informers import BY_NAME, Informer, InformerState
 from ingressctl.cluster.workqueue import Priority
 from ingressctl.core.kinds import DEPLOYMENT, SECRET, Resource
+from ingressctl.core.lookups import KindScope
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Claimant
 from ingressctl.core.store import serialization, withheld_secrets
-from ingressctl.core.store.dependencies import KindScope
 from ingressctl.core.store.object_store import ObjectStore
 from ingressctl.core.store.serialization import SerializedObject, StoreItem
 from ingressctl.reconcile.resources import cache_filter

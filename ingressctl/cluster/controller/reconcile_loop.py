@@ -46,9 +46,10 @@ from ingressctl.cluster.telemetry import provider_metrics
 from ingressctl.cluster.telemetry.events import EventRecorder
 from ingressctl.cluster.telemetry.metrics import Metrics
 from ingressctl.cluster.workqueue import Priority, WorkQueue
+from ingressctl.core.lookups import ObjectLookup
 from ingressctl.core.provider import Provider
 from ingressctl.core.settings import Settings
-from ingressctl.core.snapshot import Lookup, Reader
+from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.interface import Reconcile
 from ingressctl.core.status import conditions, route_status
 from ingressctl.reconcile import adoption, pipeline, registry
@@ -358,7 +359,7 @@ class Controller:
     async def _close_without_config(self, ref: Ref, obj: Raw) -> None:
         """Keep the stored routes, except those that the object now forbids."""
         result = self._run_reconciler(ref, obj, pipeline.reconcile_after_crash)
-        awaited = Lookup("get", ref, True), Lookup("get", self._config, False)
+        awaited = ObjectLookup("get", ref, True), ObjectLookup("get", self._config, False)
         self.cache.store.record_lookups(ref, (*result.lookups, *awaited))
         self._publisher.publish(obj, result)
         await self._close_hosts(obj, result)
@@ -390,7 +391,7 @@ class Controller:
         store, reader = self.cache.store, self._create_reader()
         orphans = adoption.find_orphans(obj, result.blocked, self._kinds, reader)
         if reader.lookups:
-            own = Lookup("get", result.ref, True)
+            own = ObjectLookup("get", result.ref, True)
             store.record_lookups(result.ref, (*result.lookups, own, *reader.lookups))
         if not orphans or self._options.dry_run or not self._may_write():
             return False
@@ -499,7 +500,7 @@ class Controller:
             reader = self._create_reader()
             gateway_probes.list_probes(result, reader, self._options.probes)
             result = replace(result, lookups=(*result.lookups, *reader.lookups))
-        cache.store.record_lookups(ref, (*result.lookups, Lookup("get", ref, True)))
+        cache.store.record_lookups(ref, (*result.lookups, ObjectLookup("get", ref, True)))
         self.queue.charge(ref, time.thread_time() - began)
         return result
 

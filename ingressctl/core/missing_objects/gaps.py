@@ -8,7 +8,8 @@ every lookup, so its lookups show whether a result rests on a gap. Such a result
 from collections.abc import Container, Iterable, Iterator
 
 from ingressctl.api.refs import Kind
-from ingressctl.core.snapshot import KindScope, Lookup, Reader
+from ingressctl.core.lookups import KindScope, Lookup
+from ingressctl.core.snapshot import Reader
 
 
 def covers(gaps: Iterable[KindScope], scope: KindScope) -> bool:
@@ -21,8 +22,11 @@ def covers(gaps: Iterable[KindScope], scope: KindScope) -> bool:
 def iter_scopes(lookups: Iterable[Lookup]) -> Iterator[KindScope]:
     """Yield the kind and the namespace that each lookup has read."""
     for lookup in lookups:
-        if lookup.what in ("get", "manifest", "list", "exists", "holds", "config"):
-            yield lookup.scope
+        match lookup.what:
+            case "list" | "holds":
+                yield lookup.scope
+            case "get" | "manifest" | "exists" | "config":
+                yield lookup.ref[:3]
 
 
 def is_unreadable(kind: Kind, namespace: str, reader: Reader) -> bool:

@@ -9,21 +9,20 @@ Lookups that found nothing count too. One with a projection depends only on the 
 
 from collections import defaultdict
 from collections.abc import Hashable, Iterable, Iterator
-from typing import Any
 
 from ingressctl.api.refs import Raw, Ref, labels_of
 from ingressctl.core.kinds import CONFIG_MAP
+from ingressctl.core.lookups import (
+    KindScope,
+    Labels,
+    Lookup,
+)
 from ingressctl.core.projections import Projection
-from ingressctl.core.snapshot import KindScope as KindScope  # noqa: PLC0414 - re-export
-from ingressctl.core.snapshot import Lookup
 from ingressctl.core.store.serialization import SerializedObject, is_status_update
 from ingressctl.core.values import Value
 
 Dependent = Hashable
 """The Ref of a reconciled object, or the key of a derived value."""
-
-Key = tuple[Any, ...]
-Labels = tuple[tuple[str, str], ...]
 
 Selectors = dict[Labels, set[Labels]]
 """Label selectors by their first label, so that a change is compared with few of them."""
@@ -55,7 +54,7 @@ class DependencyTracker:
 
     def __init__(self) -> None:
         self._lookups: dict[Dependent, tuple[Lookup, ...]] = {}
-        self._dependents: dict[str, dict[Key, dict[Dependent, None]]] = defaultdict(dict)
+        self._dependents: dict[str, dict[Hashable, dict[Dependent, None]]] = defaultdict(dict)
         """Keyed by a lookup's `what` and `key`. Keys without dependents are removed."""
         self._selectors: dict[KindScope, Selectors] = {}
         """The label selectors of the recorded list lookups."""
@@ -90,18 +89,23 @@ class DependencyTracker:
     def find_affected(self, change: ObjectChange) -> set[Dependent]:
         """Return the dependents whose lookup results may differ after `change`."""
         found: set[Dependent] = set()
-        for what, key in dict.fromkeys(self._iter_affected_lookups(change)):
+        for what, key in self._iter_affected_lookups(change):
             if entries := self._dependents[what].get(key):
-                found.update(_select_affected(entries, change, key[3] if what == "list" else ()))
+                found.update(_select_affected(entries, change, ()))
+        for scope in (change.ref[:3], (*change.ref.group_kind, None)):
+            if selectors := self._selectors.get(scope):
+                for labels in set(_iter_matching_selectors(selectors, change)):
+                    entries = self._dependents["list"][scope, labels]
+                    found.update(_select_affected(entries, change, labels))
         return found
 
     def find_host_dependents(self, hosts: Iterable[str]) -> set[Dependent]:
         """Return the dependents that looked up the claims on any of `hosts`."""
         dependents = self._dependents["claims"]
-        return {dependent for host in hosts for dependent in dependents.get((host,), ())}
+        return {dependent for host in hosts for dependent in dependents.get(host, ())}
 
-    def _iter_affected_lookups(self, change: ObjectChange) -> Iterator[tuple[str, Key]]:
-        """Yield `what` and `key` for each lookup that `change` affects."""
+    def _iter_affected_lookups(self, change: ObjectChange) -> Iterator[tuple[str, Hashable]]:
+        """Yield `what` and `key` for each lookup that `change` affects, except lists."""
         ref = change.ref
         yield "get", ref
         if ref in self._dependents["manifest"] and not is_status_update(change.old, change.new):
@@ -109,20 +113,14 @@ class DependencyTracker:
         if (change.old is None) != (change.new is None):
             yield "exists", ref
         for scope in change.flipped:
-            yield "holds", scope
+            yield "holds", (scope, ())
         for target in change.called:
             yield "callers", target
         for state in (change.old, change.new):
             if state is not None and state.controller is not None:
                 yield "owned", state.controller
-        for scope in (ref[:3], (ref.group, ref.kind, None)):
-            if scope in self._selectors:
-                selectors = _iter_matching_selectors(self._selectors[scope], change)
-                yield from (("list", (*scope, labels)) for labels in selectors)
         if ref.group_kind == CONFIG_MAP:
-            yield from (
-                ("config", (ref.namespace, ref.name, key)) for key in _iter_changed_keys(change)
-            )
+            yield from (("config", (ref, key)) for key in _iter_changed_keys(change))
 
     def _remove_lookup(self, lookup: Lookup) -> None:
         del self._dependents[lookup.what][lookup.key]

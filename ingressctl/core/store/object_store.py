@@ -10,19 +10,19 @@ from typing import Any, NamedTuple
 
 from ingressctl.api.calls import DECLARING_KINDS, Call, CallIndex
 from ingressctl.api.refs import Kind, Raw, Ref, labels_of
+from ingressctl.core.lookups import KindScope, Lookup
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import (
     Claim,
     Claimant,
     Derivations,
-    Lookup,
     ObjectIndex,
     Reader,
     Snapshot,
     precedence,
 )
 from ingressctl.core.store import serialization
-from ingressctl.core.store.dependencies import DependencyTracker, Dependent, KindScope, ObjectChange
+from ingressctl.core.store.dependencies import DependencyTracker, Dependent, ObjectChange
 from ingressctl.core.store.label_index import LabelIndex
 from ingressctl.core.store.serialization import SerializedObject, StoreItem
 

@@ -15,10 +15,11 @@ from ingressctl.api.knative import ingresses
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, controller_ref, kind_of, ref_of, uid_of
 from ingressctl.core.drift import leftovers
+from ingressctl.core.lookups import ListLookup, Lookup, ObjectLookup
 from ingressctl.core.provider import Provider
 from ingressctl.core.results.outcome import Patch
 from ingressctl.core.settings import Settings
-from ingressctl.core.snapshot import Claim, Kind, Lookup, Reader, Snapshot
+from ingressctl.core.snapshot import Claim, Kind, Reader, Snapshot
 from ingressctl.core.source.checks import get_age_key
 from ingressctl.core.source.interface import Reconcile
 from ingressctl.core.status import conditions, route_status
@@ -66,7 +67,7 @@ class ChangeSet:
         owners: frozenset[Ref] = frozenset(),
     ) -> None:
         self.hosts: frozenset[str] | None = None
-        self._has_other_answer: Callable[[Lookup], bool] = lambda _: True
+        self._has_other_answer: Callable[[ObjectLookup | ListLookup], bool] = lambda _: True
         self.owners = owners
         self.refs = frozenset(refs)
         self.writers = writers or {}
@@ -128,10 +129,9 @@ class ChangeSet:
 
     def can_affect(self, lookup: Lookup) -> bool:
         """Return whether the changes may alter the result of a lookup."""
-        needed = worklist.get_input(lookup)
-        if needed is not worklist.HOST_CLAIMS:
-            return needed in self.inputs and self._has_other_answer(lookup)
-        return self.sources if self.hosts is None else lookup.host in self.hosts
+        if lookup.what == "claims":
+            return self.sources if self.hosts is None else lookup.host in self.hosts
+        return worklist.get_input(lookup) in self.inputs and self._has_other_answer(lookup)
 
 
 def list_moved_hosts(

@@ -28,7 +28,8 @@ from collections.abc import Callable, Container, Hashable, Iterable, Mapping, Se
 
 from ingressctl.api import calls
 from ingressctl.api.refs import Kind, Raw, Ref, controller_ref, owner_of, without_status
-from ingressctl.core.snapshot import Lookup, Snapshot
+from ingressctl.core.lookups import ListLookup, Lookup, ObjectLookup
+from ingressctl.core.snapshot import Snapshot
 from ingressctl.plan.manifests import ownership
 from ingressctl.reconcile.pipeline import ReconcileResult
 
@@ -49,8 +50,8 @@ def get_input(lookup: Lookup) -> Hashable:
             return HOST_CLAIMS
 
 
-def look_up(lookup: Lookup, snapshot: Snapshot) -> object:
-    """Repeat a lookup in a snapshot, and return its result. It must not be one of host claims."""
+def look_up(lookup: ObjectLookup | ListLookup, snapshot: Snapshot) -> object:
+    """Repeat a lookup in a snapshot, and return its result."""
     project = lookup.projection or (lambda obj: obj)
     match lookup.what:
         case "holds":

@@ -44,13 +44,13 @@ from ingressctl.api.switches import Switch
 from ingressctl.core import naming, waits
 from ingressctl.core.drift import managed_fields
 from ingressctl.core.kinds import SERVICE
+from ingressctl.core.lookups import KindScope
 from ingressctl.core.missing_objects import gaps
 from ingressctl.core.results.gateway_waits import GatewayWait
 from ingressctl.core.routing import alias_service
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Snapshot
 from ingressctl.core.status import conditions, route_record, stored_routes
-from ingressctl.core.store.dependencies import KindScope
 from ingressctl.core.values import Value
 from ingressctl.reconcile.pipeline import ReconcileResult
 from ingressctl.reconcile.writes.gateway_probes import ProbeResult

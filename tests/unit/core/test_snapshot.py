@@ -1,8 +1,9 @@
 """Snapshots, and the recording of their lookups."""
 
 from ingressctl.api.refs import Raw, Ref
+from ingressctl.core.lookups import ListLookup, ObjectLookup
 from ingressctl.core.settings import Settings
-from ingressctl.core.snapshot import Claim, Lookup, Reader, Snapshot, precedence
+from ingressctl.core.snapshot import Claim, Reader, Snapshot, precedence
 
 CONFIG = Ref("", "ConfigMap", "a", "c")
 
@@ -49,11 +50,11 @@ def test_misses_are_remembered_as_hits_are() -> None:
     assert reads.config("a", "c", "absent") is None
     reads.list(("", "Service"), "a")
     assert set(reads.lookups) == {
-        Lookup("get", CONFIG, True),
-        Lookup("get", CONFIG._replace(name="absent"), False),
-        Lookup("config", ("a", "c", "k"), True),
-        Lookup("config", ("a", "c", "absent"), False),
-        Lookup("list", ("", "Service", "a", ()), False),
+        ObjectLookup("get", CONFIG, True),
+        ObjectLookup("get", CONFIG._replace(name="absent"), False),
+        ObjectLookup("config", CONFIG, True, data_key="k"),
+        ObjectLookup("config", CONFIG, False, data_key="absent"),
+        ListLookup("list", ("", "Service", "a"), False),
     }
 
 

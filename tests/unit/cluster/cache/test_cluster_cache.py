@@ -9,9 +9,10 @@ from ingressctl.cluster.cache.cluster_cache import BULK_THRESHOLD, ClusterCache
 from ingressctl.cluster.cache.informers import InformerState
 from ingressctl.cluster.workqueue import Priority
 from ingressctl.core.kinds import Resource
+from ingressctl.core.lookups import ObjectLookup
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.settings import Settings
-from ingressctl.core.snapshot import Claim, Claimant, Lookup
+from ingressctl.core.snapshot import Claim, Claimant
 from ingressctl.reconcile import pipeline
 from ingressctl.reconcile.resources import kinds
 from tests.apiserver import builders
@@ -106,7 +107,7 @@ async def test_change_queues_only_its_dependents() -> None:
     cache = await start_cache(observer)
     for number in range(3):
         owner, child = ref_of(builders.service(f"s-{number}")), ref_of(deployment(f"d-{number}"))
-        cache.store.record_lookups(owner, [Lookup("get", child, False)])
+        cache.store.record_lookups(owner, [ObjectLookup("get", child, False)])
     cache.put(versioned(deployment("d-1"), 5))
     assert observer.woken == [("s-1", Priority.CHANGE)]
     cache.remove(ref_of(deployment("d-1")), "6")
@@ -125,7 +126,7 @@ async def test_spec_edits_outrank_status_changes_and_bulk_work() -> None:
     observer.woken.clear()
     for number in range(BULK_THRESHOLD + 1):
         owner = ref_of(builders.service(f"s-{number}"))
-        cache.store.record_lookups(owner, [Lookup("get", ref_of(deployment("all")), False)])
+        cache.store.record_lookups(owner, [ObjectLookup("get", ref_of(deployment("all")), False)])
     cache.put(versioned(deployment("all"), 4))
     assert {urgency for _, urgency in observer.woken} == {Priority.BULK}
     assert len(observer.woken) == BULK_THRESHOLD + 1

@@ -5,7 +5,8 @@ from types import SimpleNamespace
 import pytest
 
 from ingressctl.api.refs import ref_of
-from ingressctl.core.snapshot import Lookup, Snapshot
+from ingressctl.core.lookups import ClaimsLookup, ObjectLookup
+from ingressctl.core.snapshot import Snapshot
 from ingressctl.plan.simulate import worklist
 
 READER = {
@@ -33,9 +34,9 @@ def is_requeued(lookup, edit, moved_hosts=()):
     [("get", "status", True), ("manifest", "spec", True), ("manifest", "status", False)],
 )
 def test_a_status_update_does_not_affect_the_reader_of_a_manifest(what, field, expected):
-    assert is_requeued(Lookup(what, ref_of(READ), True), {field: {"a": 1}}) == expected
+    assert is_requeued(ObjectLookup(what, ref_of(READ), True), {field: {"a": 1}}) == expected
 
 
 @pytest.mark.parametrize(("moved", "expected"), [("a.test", True), ("b.test", False)])
 def test_only_a_claim_on_the_same_host_affects_a_reader(moved, expected):
-    assert is_requeued(Lookup("claims", ("a.test",), True), {}, [moved]) == expected
+    assert is_requeued(ClaimsLookup("a.test"), {}, [moved]) == expected

@@ -119,8 +119,10 @@ def looked_at(provider: str, write: frozenset[Part]) -> Iterator[Kind]:
         yield service_discovery.ENDPOINT_SLICE
     for step in steps(provider, write):
         for lookup in step.lookups:
-            if lookup.what in ("get", "manifest", "list"):
-                yield lookup.key[0], lookup.key[1]
+            if lookup.what in ("get", "manifest"):
+                yield lookup.ref.group_kind
+            elif lookup.what == "list":
+                yield lookup.scope[:2]
 
 
 def granted(

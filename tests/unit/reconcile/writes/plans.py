@@ -6,11 +6,12 @@ from typing import Any
 
 from ingressctl.api.refs import Raw, owner_of, ref_of
 from ingressctl.core.drift import managed_fields
+from ingressctl.core.lookups import Lookup
 from ingressctl.core.model import Host, HostGroup, Route
 from ingressctl.core.provider import ProviderOutput
 from ingressctl.core.results.outcome import Child, Event, Outcome
 from ingressctl.core.settings import Settings
-from ingressctl.core.snapshot import Lookup, Snapshot
+from ingressctl.core.snapshot import Snapshot
 from ingressctl.reconcile.diff.sync_and_prune import SyncResult
 from ingressctl.reconcile.pipeline import ReconcileResult
 from ingressctl.reconcile.writes import planner

@@ -6,13 +6,13 @@ from typing import Any
 import pytest
 
 from ingressctl.api.records import replace
-from ingressctl.api.refs import Raw, owner_of, ref_of
+from ingressctl.api.refs import Raw, Ref, owner_of, ref_of
 from ingressctl.core.compat.differences import Compat
 from ingressctl.core.control_annotations import PAUSED
+from ingressctl.core.lookups import ListLookup, Lookup, ObjectLookup
 from ingressctl.core.results.outcome import Event, PrunePolicy
 from ingressctl.core.results.shared_objects import SharedChanges, SharedObject
 from ingressctl.core.settings import Settings
-from ingressctl.core.snapshot import Lookup
 from ingressctl.core.source import write_policy
 from ingressctl.core.status import conditions, route_status
 from ingressctl.reconcile.diff.sync_and_prune import SyncResult
@@ -188,7 +188,7 @@ def test_settled_condition_is_set_once_the_wait_is_over() -> None:
         step(status=waited, deleted=[target]), target, owner=owner, context=ApplyContext()
     )
     assert (deleted(going), going.status) == (["target"], None)
-    lookup = Lookup("list", ("apps", "Deployment", "team-a", ()), True)
+    lookup = ListLookup("list", ("apps", "Deployment", "team-a"), True)
     unseen = step(status=waited, deleted=[target], lookups=(lookup,))
     half = ApplyContext(incomplete=frozenset({("apps", "Deployment", None)}))
     plan = planned(unseen, target, owner=owner, context=half)
@@ -198,7 +198,10 @@ def test_settled_condition_is_set_once_the_wait_is_over() -> None:
 @pytest.mark.parametrize("what", ["list", "get", "exists", "holds"])
 def test_incomplete_list_prevents_deletes(what: Any) -> None:
     route, target = obj("HTTPRoute", "r"), obj("Deployment", "target")
-    lookup = Lookup(what, ("apps", "Deployment", "team-a", ()), True)
+    if what in ("list", "holds"):
+        lookup = ListLookup(what, ref_of(target)[:3], True)
+    else:
+        lookup = ObjectLookup(what, ref_of(target), True)
     given = step(deleted=[route, target], lookups=(lookup,))
     half = ApplyContext(incomplete=frozenset({("apps", "Deployment", None)}))
     assert deleted(planned(given, route, target, context=half)) == []
@@ -325,7 +328,7 @@ def test_public_route_of_a_private_service_is_deleted_despite_incomplete_lists()
     """Even an incomplete list shows that this route must not exist."""
     public = {**obj("HTTPRoute", "r"), "spec": {"hostnames": ["r.example.com"]}}
     local = {**obj("HTTPRoute", "l"), "spec": {"hostnames": ["r.a.svc.cluster.local"]}}
-    lookups = (Lookup("list", ("", "Service", "team-a", ()), True),)
+    lookups = (ListLookup("list", ("", "Service", "team-a"), True),)
     blind = ApplyContext(settle=5.0, incomplete=frozenset({("", "Service", None)}))
     plan = planned(hiding(public, local, lookups=lookups), public, local, context=blind)
     assert deleted(plan) == ["r"]
@@ -351,7 +354,7 @@ def test_incomplete_list_blocks_only_readers_of_its_namespace(
     gap: str, asked: str | None, *, makes: bool, deletes: bool
 ) -> None:
     new, old = obj("Service", "new"), obj("Service", "old")
-    lookups = (Lookup("list", ("", "Service", asked, ()), True),)
+    lookups = (ListLookup("list", ("", "Service", asked), True),)
     given = step(children=[child(new)], created=[new], deleted=[old], lookups=lookups)
     plan = planned(given, old, context=ApplyContext(incomplete=frozenset({("", "Service", gap)})))
     assert (bool(plan.stages), bool(plan.deletes)) == (makes, deletes)
@@ -384,7 +387,12 @@ def test_a_paused_shared_object_is_not_written(annotations, expected):
 @pytest.mark.parametrize(("namespace", "expected"), [("kserve", []), ("other", ["old"])])
 def test_nothing_is_deleted_while_the_config_maps_that_were_read_are_unlisted(namespace, expected):
     stale = obj("Service", "old")
-    lookup = Lookup("config", ("kserve", "inferenceservice-config", "ingress"), False)
+    lookup = ObjectLookup(
+        "config",
+        Ref("", "ConfigMap", "kserve", "inferenceservice-config"),
+        False,
+        data_key="ingress",
+    )
     context = ApplyContext(incomplete=frozenset({("", "ConfigMap", namespace)}))
     plan = planned(step(deleted=[stale], lookups=(lookup,)), stale, context=context)
     assert deleted(plan) == expected

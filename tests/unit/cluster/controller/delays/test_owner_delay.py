@@ -10,8 +10,8 @@ from ingressctl.api.refs import owner_of, ref_of
 from ingressctl.cluster.cache.cluster_cache import ClusterCache
 from ingressctl.cluster.controller.delays.owner_delay import MAX_SECONDS, OwnerDelay
 from ingressctl.cluster.workqueue import WorkQueue
+from ingressctl.core.lookups import ObjectLookup
 from ingressctl.core.settings import Settings
-from ingressctl.core.snapshot import Lookup
 
 pytestmark = pytest.mark.virtual_clock
 
@@ -52,7 +52,7 @@ class Rig:
         self.delay = OwnerDelay(self.cache.store, self.queue, self.queue.add)
         self.cache.handle_progress = self.delay.handle_progress
         for ref in refs:
-            self.cache.store.record_lookups(ref, [Lookup("owned", ref, True)])
+            self.cache.store.record_lookups(ref, [ObjectLookup("owned", ref, True)])
         self.cache.put(service)
         self.cache.put(CONFIGURATION)
         self.cache.running = True

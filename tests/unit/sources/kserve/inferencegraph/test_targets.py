@@ -5,7 +5,7 @@ from typing import Any
 import pytest
 
 from ingressctl.api.refs import Ref
-from ingressctl.core.snapshot import Lookup
+from ingressctl.core.lookups import ObjectLookup
 from tests.unit.sources.kserve.inferencegraph.builders import (
     DEPLOYMENT,
     GRAPH,
@@ -35,7 +35,7 @@ def test_a_service_that_changes_is_resolved_again() -> None:
     cluster = build_ready_cluster(config(), service(), graph({"serviceName": "iris"}))
     assert steps(cluster)[0]["serviceUrl"] == PREDICT
     step = cluster.reconcile()
-    assert Lookup("get", Ref(*ISVC), True) in step.lookups
+    assert ObjectLookup("get", Ref(*ISVC), True) in step.lookups
     cluster.put(service(address="http://moved.team-a.svc", protocolVersion="v2"))
     cluster.reconcile()
     assert steps(cluster)[0]["serviceUrl"] == "http://moved.team-a.svc/v2/models/iris/infer"
@@ -54,7 +54,7 @@ def test_graph_waits_for_its_services_and_names_them() -> None:
     assert cluster.get(DEPLOYMENT) is None
     assert first.errors == (), "a change of the service wakes it: there is nothing to try again"
     assert first.outcome.events == second.outcome.events == (), "the plan tells of conditions"
-    assert Lookup("get", Ref(*ISVC), False) in second.lookups
+    assert ObjectLookup("get", Ref(*ISVC), False) in second.lookups
     cluster.put(service(address=""))
     cluster.reconcile()
     assert cluster.condition("ServicesResolved")[1] == "ServiceNotReady"

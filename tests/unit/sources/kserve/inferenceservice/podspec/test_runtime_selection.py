@@ -176,7 +176,7 @@ def test_cached_selection_records_lookups_for_every_reader() -> None:
     for reads in (first, second):
         runtime_selection.list_candidates(PLAIN, SERVICE, reads)
     assert first.lookups == second.lookups
-    kinds = {lookup.key[:2] for lookup in second.lookups if lookup.what == "list"}
+    kinds = {lookup.scope[:2] for lookup in second.lookups if lookup.what == "list"}
     assert kinds == {runtime_selection.NAMESPACED, runtime_selection.CLUSTER}
 
 

@@ -7,7 +7,7 @@ from collections.abc import Iterable, Mapping
 from typing import NamedTuple
 
 from ingressctl.api.kserve import inferenceservices, rollouts
-from ingressctl.api.refs import Raw, Ref, get_manifest, kind_of, ref_of
+from ingressctl.api.refs import Raw, Ref, annotations_of, get_manifest, kind_of, ref_of
 from ingressctl.core.kinds import CONFIG_MAP
 from ingressctl.core.snapshot import Reader
 from ingressctl.plan.manifests.loader import Document
@@ -86,10 +86,13 @@ def _list_edited_settings(overlaid: Overlay, reader: Reader) -> set[Ref]:
 
 
 def _does_revert_matter(item: InputObject, reader: Reader) -> bool:
-    if item.before is None or get_manifest(item.before) == get_manifest(item.obj):
+    if item.before and get_manifest(item.before) == get_manifest(item.obj):
         return False
     if item.ref.group_kind != inferenceservices.KIND or admission_review.check_limits(item.obj):
         return False
+    if item.before is None:  # it may be restored, with tags that have never been routed
+        has_tags = inferenceservices.TAG_ANNOTATION in annotations_of(item.obj)
+        return has_tags and not reader.settings.controller.routes.routes_standard_tags
     if _list_components(item.before) - _list_components(item.obj):
         return True  # its host is lost
     if rollouts.read_plan(item.obj):

@@ -28,6 +28,7 @@ RETIRED_CODES = frozenset({"IC7217"})
 LEVELS: tuple[Level, ...] = ("info", "warning", "error")
 
 _COMPONENT_SUFFIX = re.compile(r"-(?:predictor|transformer)$")
+_MISSING_SERVICE = re.compile(r"(Service \S+) (?:is not in the input|does not exist)")
 
 PROVIDER_FAILURE_CODES = frozenset({codes.PROVIDER_TEMPLATE_FAILED, codes.ROUTE_EXCEEDS_LIMIT})
 """Finding codes that mean the provider failed to generate an owner's objects."""
@@ -237,6 +238,7 @@ def _get_identity(finding: Finding) -> Finding:
     A problem stays the same if it moves to another line, or an upgrade changes its remedy.
     The open hosts of a restricted service are compared as URLs, so that closing one passes.
     A client that a policy keeps from a model is kept from it whichever component it reaches first.
+    A backend stays missing when the files come to show why.
     """
     if finding.code == codes.PARTIAL_PROTECTION:
         finding = finding.with_args(protected="", open="")
@@ -244,4 +246,6 @@ def _get_identity(finding: Finding) -> Finding:
         finding = finding.with_args(urls="")
     elif backend := finding_facts.BLOCKED_BACKEND.read(finding):
         finding = finding.with_args(backend=_COMPONENT_SUFFIX.sub("", backend))
+    elif service := _MISSING_SERVICE.match(finding_facts.MISSING_BACKEND.read(finding) or ""):
+        finding = replace(finding.with_args(backend=service[1], status=""), refs=finding.refs[:1])
     return replace(finding.with_args(remedy=""), origin=None, failed_urls=frozenset())

@@ -221,6 +221,8 @@ def _find_temporary_harms(before, after):
             exception = STABLE_TAKES_OVER
         elif is_removal and f"m-{old.canary.name}-predictor" in name:
             exception = "the errors of a canary that KServe deletes before its route"
+        elif after.is_return and old.stable.port != new.stable.port and "closed port" in name:
+            exception = "the errors of a return to the earlier port, which must not be blocked"
         else:
             exception = ""
         yield Harm(f"until the edit settles, more requests end with: {name}", exception)

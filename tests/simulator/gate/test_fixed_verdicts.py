@@ -231,3 +231,25 @@ def test_a_rule_may_narrow_an_old_leak_but_not_widen_it(setup, mode, restriction
     wide = replace(narrow, rules=(rule, rule._replace(match=MATCHES[1])))
     assert_fails(judge(tmp_path, setup, narrow, wide), code)
     assert f"caused by {code}" not in judge(tmp_path, setup, wide, narrow).out
+
+
+def test_a_deleted_service_may_return_with_tags_that_kserve_ignores(tmp_path):
+    tagged = build("kserve", GATEWAY_API, "Standard", has_tags=True)
+    deleted = edit(tagged, is_deleted=True)
+    assert_fails(judge(tmp_path, "kserve", deleted, tagged), codes.FEATURE_NEEDS_INGRESSCTL)
+    assert judge(tmp_path, "kserve", tagged, deleted, tagged).code == 0
+
+
+def test_a_backend_that_was_already_missing_fails_no_other_edit(tmp_path):
+    rules = (Rule(HOSTS[0], MATCHES[0], "n-explainer"),)
+    before = replace(build("kserve", GATEWAY_API, "Standard"), rules=rules)
+    done = judge(tmp_path, "kserve", before, edit(before, explainer="e1"))
+    assert done.code == 0, done.out
+
+
+def test_an_old_error_does_not_cover_a_new_rule_that_it_breaks(tmp_path):
+    rule = Rule(HOSTS[0], MATCHES[1], "m-predictor", port=8080)
+    one = replace(build("beside", GATEWAY_API, "Standard"), rules=(rule,))
+    two = replace(one, rules=(rule, rule._replace(match=MATCHES[0])))
+    assert_fails(judge(tmp_path, "beside", one, two), codes.BACKEND_PORT_NOT_FOUND)
+    assert judge(tmp_path, "beside", two, one).code == 0

@@ -219,7 +219,7 @@ def _check_urls(
         if not explaining:
             yield url.subject, finding
         for cause in explaining:
-            if finding.failed_urls and findings.get_level(cause) == "warning":
+            if finding.failed_urls and findings.is_warning_or_error(cause):
                 yield url.subject, replace(cause, failed_urls=finding.failed_urls)
     yield from ((finding.refs[0], finding) for finding in checker.written.iter_findings())
 

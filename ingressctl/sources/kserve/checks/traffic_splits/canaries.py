@@ -73,7 +73,7 @@ def _check_standard_mode(service: InferenceService, context: KServeContext) -> I
             limit=f"ignores {TAG_ANNOTATION} in Standard mode",
             feature="route the tags",
             setup="beside",
-        )
+        ).lower_if(service.ref in context.settings.reverted)
     elif has_tags and not context.settings.is_enabled(Switch.TAG_ROUTING):
         yield Finding.of(codes.TAG_ROUTING_IGNORED, service.ref, annotation=TAG_ANNOTATION)
 

@@ -26,6 +26,8 @@ def handle_missing(
     """Delete the missing objects from the snapshot, or report how many are kept."""
     missing = tuple(_list_missing(context, namespace))
     if prune:
+        if missing:
+            printer.hint_flags = replace(printer.hint_flags, prunes=True)
         overlaid = overlay.delete(context.overlay, missing)
         settings = replace(context.settings, pruned=overlaid.deleted)
         return replace(context, overlay=overlaid, settings=settings, prunes=True)

@@ -41,6 +41,7 @@ class HintFlags(Record):
     connection: tuple[str, ...] = ()
     """The cluster and the user. A command that waits or edits gets only these."""
     namespace: str = ""
+    prunes: bool = False
 
     def complete(self, line: str) -> str:
         """Return a line of output with the flags added to its commands, if it is a hint."""
@@ -48,6 +49,8 @@ class HintFlags(Record):
 
     def _add_flags(self, command: re.Match[str]) -> str:
         words = list(self.inputs) if command["query"] else []
+        if self.prunes and command["query"] in ("check", "preview"):
+            words.append("--prune")
         if self.namespace and " -n " not in command[0]:
             words += ("-n", self.namespace)
         # A URL or a setting may contain a credential.

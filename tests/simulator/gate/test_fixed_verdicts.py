@@ -1,11 +1,14 @@
 """Kinds of edits on which the measurement has shown a wrong verdict."""
 
+import re
+import shlex
 from dataclasses import replace
 from itertools import pairwise
 
 import pytest
 
 from ingressctl.finding_codes import codes
+from tests.cli import cli_runner
 from tests.cli.conftest import alone  # noqa: F401
 from tests.simulator.gate import measurement
 from tests.simulator.gate.repository import HOSTS, MATCHES, NetworkPolicy, Repository, Rule
@@ -253,3 +256,10 @@ def test_an_old_error_does_not_cover_a_new_rule_that_it_breaks(tmp_path):
     two = replace(one, rules=(rule, rule._replace(match=MATCHES[0])))
     assert_fails(judge(tmp_path, "beside", one, two), codes.BACKEND_PORT_NOT_FOUND)
     assert judge(tmp_path, "beside", two, one).code == 0
+
+
+def test_the_advised_preview_shows_the_deletion_that_failed_the_gate(tmp_path):
+    before = build("kserve", GATEWAY_API, "Standard")
+    done = judge(tmp_path, "kserve", before, edit(before, is_deleted=True))
+    advice = re.search(r"see ingressctl (preview .*?);", done.out)[1]
+    assert "m-team-a.example.com" in cli_runner.run(*shlex.split(advice)).out

@@ -263,3 +263,11 @@ def test_the_advised_preview_shows_the_deletion_that_failed_the_gate(tmp_path):
     done = judge(tmp_path, "kserve", before, edit(before, is_deleted=True))
     advice = re.search(r"see ingressctl (preview .*?);", done.out)[1]
     assert "m-team-a.example.com" in cli_runner.run(*shlex.split(advice)).out
+
+
+def test_a_service_behind_an_old_network_policy_may_close_but_not_open(tmp_path):
+    public = build("kserve", ISTIO, "Knative", label=KNATIVE_LABEL)
+    public = replace(public, network_policies=(NetworkPolicy("m", ("team-a",)),))
+    private = edit(public, is_private=True)
+    assert_fails(judge(tmp_path, "kserve", private, public), codes.NETWORK_POLICY_BLOCKS)
+    assert judge(tmp_path, "kserve", public, private).code == 0

@@ -8,6 +8,8 @@ from functools import partial
 from itertools import chain, islice, product
 
 from ingressctl.api import service_hosts
+from ingressctl.api.formats.mappings import get_text
+from ingressctl.api.formats.network import urls
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, kind_of, ref_of
 from ingressctl.core import findings
@@ -80,15 +82,24 @@ class UrlChecker:
                 if is_for_model:
                     yield self._describe_denial(finding, url, request)
             elif _is_failure(finding, url) and not self._is_unrelated(finding, url, leaves):
-                # A new rule that runs into an old problem can never answer, which is new harm.
-                is_own_harm = not url.is_published and findings.is_harmful(finding)
-                yield replace(finding, failed_urls=frozenset({url.url})) if is_own_harm else finding
+                # A new address that runs into an old problem can never answer, which is new harm.
+                address = findings.is_harmful(finding) and self._get_requested_address(url)
+                yield replace(finding, failed_urls=frozenset({address})) if address else finding
         if not url.is_published:
             yield from self._report_mistakes(url, leaves)
 
         # Check where the request ends.
         if not url.is_published or self._should_be_serving(url.subject):
             yield from self._report_first_failure(url, request, leaves)
+
+    def _get_requested_address(self, url: TracedUrl) -> str:
+        """Return a user-written rule's URL or a main public host. The others only follow those."""
+        if not url.is_published:
+            return url.url
+        host, domain = url.request.bare_host, self._context.settings.cluster_domain
+        main = get_text(self._snapshot.get(url.subject), "status", "url")
+        is_public = not service_hosts.is_qualified(host, domain)
+        return host if is_public and host == urls.get_host(main) else ""
 
     def _describe_denial(self, finding: Finding, url: TracedUrl, request: Request) -> Finding:
         """Name the denied host, unless the policy is a login: that is one finding for all hosts."""

@@ -1,4 +1,4 @@
-"""`check` fails for whatever a webhook refuses, in each set-up and against each kind of baseline.
+"""`check` fails without a token for whatever a webhook refuses, in each set-up and baseline.
 
 The webhooks' own decision is the expected result, so a row needs only an edit that one refuses.
 """
@@ -15,6 +15,7 @@ from ingressctl.api.kserve.rollouts import PLAN_ANNOTATION
 from ingressctl.api.refs import annotations_of, ref_of
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Reader, Snapshot
+from ingressctl.finding_codes import codes
 from ingressctl.plan.simulate import engine
 from ingressctl.reconcile import registry
 from ingressctl.reconcile.admission import decisions
@@ -152,7 +153,13 @@ def test_check_fails_for_what_a_webhook_refuses(edit, setup, tmp_path):
         assert "Usage:" not in result.err  # a wrong flag would count as a refusal
         if result.code == 0 or (result.code == 1 and not has_error_for(after, result.out)):
             missed[baseline] = refusals[0]
+        elif result.code == 1 and "token" in json.loads(result.out) and stops_deployers(refusals):
+            missed[f"token against {baseline}"] = refusals[0]
     assert not missed
+
+
+def stops_deployers(refusals):
+    return any(item.code != codes.ANNOTATION_WITHDRAWS_ROUTE for item in refusals)
 
 
 def has_error_for(obj, output):

@@ -7,6 +7,7 @@ from ingressctl.api.kserve.inferenceservices import KIND, MODE_ANNOTATION
 from ingressctl.api.refs import annotations_of, uid_of
 from ingressctl.cli.inputs.command_context import CommandContext
 from ingressctl.core.results.outcome import Finding
+from ingressctl.finding_codes import codes
 from ingressctl.plan.coverage.relations import SERVING_PRODUCT
 from ingressctl.plan.repository.unrendered import Unrendered
 from ingressctl.reconcile.admission import admission_review
@@ -18,13 +19,18 @@ _KSERVE_SETTINGS = re.compile(rb"inferenceservice-config|(?<!/)[dD]eploymentMode
 
 
 def is_cause_of(finding: Finding, context: CommandContext) -> bool:
+    """Return whether a rejection rests on a mode that an unread part of the files may set."""
+    return is_admitted_in_other_mode(finding, context) and any(
+        map(_may_configure_kserve, context.files.unrendered)
+    )
+
+
+def is_admitted_in_other_mode(finding: Finding, context: CommandContext) -> bool:
     """Return whether a service is rejected only in the mode that is assumed without a ConfigMap."""
     snapshot, settings = context.overlay.snapshot, context.settings
-    if context.on_cluster or not (
-        finding.code in admission_review.REJECTION_CODES and finding.refs
-    ):
-        return False
-    if not any(map(_may_configure_kserve, context.files.unrendered)):
+    needs_knative = finding.code == codes.PROTECTION_BYPASSED_BY_KNATIVE
+    is_rejection = needs_knative or finding.code in admission_review.REJECTION_CODES
+    if context.on_cluster or not (is_rejection and finding.refs):
         return False
     obj = snapshot.get(finding.refs[0]) if finding.refs[0].group_kind == KIND else None
     if obj is None or uid_of(obj) or MODE_ANNOTATION in annotations_of(obj):
@@ -35,7 +41,7 @@ def is_cause_of(finding: Finding, context: CommandContext) -> bool:
         admission_review.collect_findings(version, snapshot=snapshot, settings=settings)
         for version in (obj, apply_merge_patch(obj, _IN_STANDARD_MODE))
     )
-    return _is_among(finding, assumed) and not _is_among(finding, other)
+    return needs_knative or (_is_among(finding, assumed) and not _is_among(finding, other))
 
 
 def _may_configure_kserve(item: Unrendered) -> bool:

@@ -16,7 +16,7 @@ from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Snapshot
 from ingressctl.finding_codes import codes
 from ingressctl.plan.checks import finding_report, installed_crds
-from ingressctl.plan.coverage import gaps, objects, unrendered
+from ingressctl.plan.coverage import gaps, moved_calls, objects, unrendered
 from ingressctl.plan.coverage.gaps import Gap
 from ingressctl.plan.coverage.objects import Accounting, ObjectChange
 from ingressctl.plan.installation import unused_providers
@@ -37,6 +37,7 @@ _FOLLOWED_SETTINGS = {
     "--providers": "provider",
 }
 """The edits of a controller that are evaluated if the two sides differ in this setting."""
+_FAILED_CALLS = (codes.WRONG_PREDICTOR_HOST, codes.ALIAS_NOT_CREATED, codes.STEP_URL_FAILS)
 
 
 def find(
@@ -45,8 +46,9 @@ def find(
     traffic: TrafficReport | None,
     flags: options.ExitFlags,
     steps: Sequence[ReconcileResult] = (),
+    known: Sequence[Finding] = (),
 ) -> tuple[Finding, ...]:
-    """Return one finding per cause. `result` and `steps` come from simulating the change."""
+    """Return one finding per cause. `result`, `steps` and `known` come from the simulation."""
     if not (context.on_cluster or context.base_files):
         return ()
     changes = traffic.changes if traffic else ()
@@ -76,6 +78,7 @@ def find(
     found += _iter_unrendered(context, accounting)
     found += _iter_unknown_upgrade(context)
     found += _iter_deleted_runtimes(context, steps)
+    found += _iter_moved_calls(context, result, traffic, known)
     # Report them at the files that the change touches.
     found = [_name_changed_files(gap, context) for gap in _drop_followed(found, context, result)]
     suppressions = diagnostics.parse_ignores(flags)
@@ -121,6 +124,21 @@ def _iter_deleted_runtimes(
         visible = (runtime for runtime in runtimes if runtime.namespace in ("", ref.namespace))
         if origins := tuple(filter(None, map(context.base_origins.get, visible))):
             yield Gap(ref, objects.RUNTIME_DELETED, origins, (str(ref),))
+
+
+def _iter_moved_calls(
+    context: CommandContext,
+    result: Snapshot,
+    traffic: TrafficReport | None,
+    known: Sequence[Finding],
+) -> Iterator[Gap]:
+    """Yield the callers that move to an unknown host, except in a revert or a reported failure."""
+    skipped = {item.refs[0] for item in known if item.code in _FAILED_CALLS}
+    skipped |= context.settings.reverted
+    before, after = context.read(context.overlay.base), context.read(result)
+    for change in _iter_changes(context):
+        if change.ref not in skipped and result.get(change.ref):
+            yield from moved_calls.iter_gaps(change, before, after, partial(_is_routed, traffic))
 
 
 def _list_assumed_runtimes(steps: Iterable[ReconcileResult]) -> set[Ref]:

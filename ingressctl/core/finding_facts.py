@@ -48,6 +48,8 @@ LOST_FEATURE = Fact[str]("what", codes.UNSUPPORTED_FEATURE)
 LOSS_EFFECTS = Fact[tuple[LossEffect, ...]]("effects", codes.UNSUPPORTED_FEATURE)
 IS_DEFAULT_FEATURE = Fact[bool]("is_default", codes.UNSUPPORTED_FEATURE)
 """Whether neither the manifest nor the configuration asks for the feature."""
-LOSSY_PROVIDER = Fact[str]("provider", codes.UNSUPPORTED_FEATURE)
+LOSSY_PROVIDER = Fact[str](
+    "provider", codes.UNSUPPORTED_FEATURE, codes.CANARIES_BYPASSED_IN_CLUSTER
+)
 CAPABLE_PROVIDERS = Fact[tuple[str, ...]]("capable", codes.UNSUPPORTED_FEATURE)
 """The providers that have the feature, if the remedy is to select one of them."""

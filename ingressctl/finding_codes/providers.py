@@ -11,7 +11,8 @@ UNSUPPORTED_FEATURE = define(
 )
 """Cause: The service uses a feature that its provider or gateway cannot express, such as weights,
 header matches or mirroring. The route is generated without it. Defaults that a service works
-without, such as the `KServe-Isvc-*` headers, are not reported.
+without, such as the `KServe-Isvc-*` headers, are not reported. If the input lacks
+`inferenceservice-config`, the provider is only assumed, and `check` reports this at level info.
 
 Example: An Ingress cannot match the tag header.
 

@@ -186,7 +186,7 @@ Standard mode does not have these restrictions.
 
 WRONG_PREDICTOR_HOST = define(
     "IC3609",
-    "warning",
+    "error",
     "predictor_host does not lead to a predictor",
     "the {component}'s --predictor_host {host} {problem}",
     "remove the argument, or set it to {right}",

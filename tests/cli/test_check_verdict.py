@@ -1,8 +1,11 @@
 """Without flags, `check` fails for new harm in any set-up that the cluster may have."""
 
+import json
 import re
+from pathlib import Path
 
 import pytest
+import yaml
 
 from ingressctl.core import findings
 from ingressctl.core.results.outcome import Finding
@@ -10,6 +13,7 @@ from ingressctl.finding_codes.definition import FindingDefinition
 from ingressctl.finding_codes.harm import HARMLESS_WARNINGS
 from tests.cli.cli_runner import run
 from tests.cli.gate_inputs import GRAPH, OPEN_ROUTE, PRIVATE, check, service
+from tests.simulator.manifests import PREREQUISITES
 
 STOP = {"serving.kserve.io/stop": "true"}
 PLAN = {"ingressctl.dev/rollout": '{"steps": [{"weight": 10, "pause": "1h"}, {"weight": 100}]}'}
@@ -132,3 +136,63 @@ def test_a_configured_provider_rules_out_kserve_alone():
 def test_a_change_that_is_safe_in_every_setup_passes_on_a_guess():
     result = check([service()], [service("v2")])
     assert (result.code, "set-up" in result.err) == (0, False)
+
+
+def add_canaries(obj, *shares):
+    obj["spec"]["canary"] = [
+        {"trafficPercent": share, "predictor": renamed("v2", f"c{index}")["spec"]["predictor"]}
+        for index, share in enumerate(shares)
+    ]
+    for canary in obj["spec"]["canary"]:
+        canary["predictor"]["model"]["name"] = ""
+    return obj
+
+
+REFUSED = {
+    "shares above 100%": (add_canaries(service(), 60, 60), "IC1302"),
+    "an unserved version": (service() | {"apiVersion": "serving.kserve.io/v1"}, "IC1122"),
+    "an invalid route": (OPEN_ROUTE | {"spec": OPEN_ROUTE["spec"] | {"http": [{}]}}, "IC3328"),
+}
+
+
+@pytest.mark.parametrize("setup", ["kserve", "rollouts", "beside", "ingressctl"])
+@pytest.mark.parametrize("name", REFUSED)
+def test_a_refused_change_gets_no_token(name, setup):
+    obj, code = REFUSED[name]
+    result = check([service(name="other")], [service(name="other"), obj], "--setup", setup)
+    assert (result.code, f"error [{code}]" in result.out) == (1, True)
+    assert "--accept" not in result.out
+
+
+@pytest.mark.parametrize(("setup", "has_token"), [("kserve", True), ("rollouts", False)])
+def test_an_invalid_plan_gets_a_token_only_where_no_webhook_reads_it(setup, has_token):
+    planned = service(annotations={"ingressctl.dev/rollout": "steps: [banana"})
+    result = check([service()], [planned], "--setup", setup, "--fail-on=info")
+    assert (result.code, "--accept" in result.out) == (1, has_token)
+
+
+def check_first_canary(*flags, command="check"):
+    """Add a canary in files that lack KServe's settings."""
+    others = [obj for obj in PREREQUISITES if obj["kind"] != "ConfigMap"]
+    for name, obj in (("old.yaml", service()), ("new.yaml", add_canaries(service(), 30))):
+        Path(name).write_text(yaml.safe_dump_all(json.loads(json.dumps([*others, obj]))))
+    return run(command, "-f", "new.yaml", "--against", "old.yaml", *flags)
+
+
+@pytest.mark.parametrize("setup", ["kserve", "rollouts", "beside", "ingressctl"])
+def test_an_assumed_provider_fails_no_canary(setup):
+    result = check_first_canary("--setup", setup)
+    assert (result.code, "info [IC4001]" in result.out) == (0, True), result.out
+    assert "provider ingress (assumed)" in result.out
+    assert "to settle it, add its ConfigMap kserve/inferenceservice-config" in result.out
+
+
+def test_a_preview_names_the_assumed_provider():
+    result = check_first_canary("--setup=kserve", command="preview")
+    assert "no traffic with provider ingress (assumed)" in result.out
+
+
+def test_a_stated_provider_fails_a_canary():
+    setting = "inferenceservice-config.ingress.enableGatewayApi=false"
+    result = check_first_canary("--setup=kserve", "--set", setting)
+    assert (result.code, "warning [IC4001]" in result.out) == (1, True), result.out

@@ -40,7 +40,7 @@ def test_check_has_one_tally_and_repeats_no_help(lossy, baseline):
 
 @pytest.mark.parametrize(("baseline", "is_offered"), [("none", False), ("old.yaml", True)])
 def test_only_a_change_gets_a_token(tmp_path, lossy, baseline, is_offered):
-    words = ("check", "-f", "a.yaml", "--against", baseline, "--setup", "routes")
+    words = ("check", "-f", "a.yaml", "--against", baseline, "--setup=routes", "--provider=ingress")
     (tmp_path / "a.yaml").write_text(
         (tmp_path / "a.yaml").read_text().replace("trafficPercent: 10", "trafficPercent: 0")
     )

@@ -18,6 +18,7 @@ from ingressctl.cli import diagnostics, options, unchecked
 from ingressctl.cli.exit_status import CommandError
 from ingressctl.cli.gate import (
     acceptance,
+    assumed_provider,
     gate_findings,
     project_flags,
     refusals,
@@ -301,7 +302,9 @@ def _check(
         after = _check_overlay(context, installed, _predict(context.overlay, context))
         after += unchecked.find(context, context.overlay.snapshot, None, exit_flags)
         comparison = finding_report.compare(context.base_findings, after)
-    return _apply_suppressions(comparison, context, exit_flags)
+    groups = (comparison.introduced, comparison.fixed, comparison.unchanged)
+    qualified = (assumed_provider.qualify(group, context, is_minor=True) for group in groups)
+    return _apply_suppressions(Comparison(*qualified), context, exit_flags)
 
 
 def _list_unbuilt_typos(context: CommandContext) -> tuple[Finding, ...]:
@@ -416,6 +419,7 @@ def _check_traffic(
             traffic,
             exit_flags,
             preview.simulation.steps,
+            known,
         ),
     )
 

@@ -8,7 +8,7 @@ import typer
 
 from ingressctl.api.records import Record
 from ingressctl.cli import diagnostics, options, unchecked
-from ingressctl.cli.gate import project_flags
+from ingressctl.cli.gate import assumed_provider, project_flags
 from ingressctl.cli.gate.project_flags import Flags
 from ingressctl.cli.inputs import command_context, pruning, server_dry_run
 from ingressctl.cli.inputs.command_context import CommandContext
@@ -187,13 +187,19 @@ class _Run(Record):
             *traffic.risks,
             *harms.iter_findings(traffic.changes, traffic.before, traffic.after),
             *unchecked.find(
-                context, simulation.snapshot, traffic, self.exit_flags, simulation.steps
+                context,
+                simulation.snapshot,
+                traffic,
+                self.exit_flags,
+                simulation.steps,
+                (*result.findings, *traffic.failures),
             ),
         )
         checked = runner.build_context(simulation, base=result.overlay.snapshot, settings=settings)
         unready = cluster_state.check_predicted(checked, found)
         found += tuple(finding for finding in unready if finding.refs[0] in shown)
         found = tuple(finding_report.drop_webhook_duplicates(finding_report.merge_copies(found)))
+        found = assumed_provider.qualify(found, context, is_minor=False)
         return tuple(
             finding
             for finding in diagnostics.prepare_findings(found, context, self.exit_flags)

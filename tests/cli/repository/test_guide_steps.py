@@ -132,7 +132,8 @@ def test_a_canary_is_reverted(mode, setup, provider):
 @pytest.mark.parametrize(("setup", "provider"), tiers.sample(ROUTED))
 def test_a_canary_is_called_by_a_transformer(setup, provider):
     branch = Branch("Standard", setup, provider)
-    branch.patch(**read_block("canaries.md", "--predictor_host"))
+    block = yaml.safe_dump(read_block("canaries.md", "--predictor_host"))
+    branch.patch(**yaml.safe_load(block.replace("NAMESPACE", "demo").replace("NAME", "iris")))
     branch.add_canary()
     branch.promote()
 

@@ -11,9 +11,7 @@ from ingressctl.api.admission.graphs import locations
 from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.kserve import inferencegraphs, inferenceservices
 from ingressctl.api.refs import Raw, Ref, is_alias, ref_of
-from ingressctl.core import naming
-from ingressctl.core.calls import backends
-from ingressctl.core.kinds import SERVICE
+from ingressctl.core.calls import backends, targets
 from ingressctl.core.missing_objects import presence
 from ingressctl.core.model import Service
 from ingressctl.core.results.outcome import Finding
@@ -66,7 +64,7 @@ def _describe_failure(url: str, graph: Raw, tracer: Tracer) -> Failure | None:
         problem = f"the Host header is {service.name}, which the local gateway does not know (404)"
         return Failure(problem, f"use the host {service.name}.{namespace}, or {_USE_NAME}")
     if not reader.exists(service):
-        is_local = naming.is_service_host(host) or reader.has_any(SERVICE, service.namespace)
+        is_local = targets.is_in_cluster(host, service, reader)
         return _describe_missing(service, port, reader) if is_local else None
     # The Service exists, so trace the request, and then check the port.
     authority = host if port == cluster_dns.HTTP_PORT else f"{host}:{port}"

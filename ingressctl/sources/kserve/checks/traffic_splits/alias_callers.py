@@ -69,13 +69,14 @@ def is_created(service: InferenceService, context: KServeContext) -> bool:
         return True
     if stored is not None and not alias_service.is_own(stored, service.owner):
         return True
-    if not _has_writer(context):
+    if not has_writer(context):
         return False
     step = context.steps.get(service.ref)
     return stored is not None or step is None or bool(step.errors) or service.stopped
 
 
-def _has_writer(context: KServeContext) -> bool:
+def has_writer(context: KServeContext) -> bool:
+    """Return whether the set-up has a controller that creates aliases."""
     return context.reader.for_aliases().settings.controller.routes.splits_in_cluster_calls
 
 
@@ -90,7 +91,7 @@ def _is_moved_by_controller(service: InferenceService, context: KServeContext) -
     """Return whether the stored transformer or address has the alias, although no spec names it."""
     obj = context.base.get(service.ref)
     stored = parse_lenient(obj) if obj else None
-    if stored is None or _has_writer(context):
+    if stored is None or has_writer(context):
         return False
     reader = Reader(context.base, context.settings, providers=context.reader.providers)
     has_moved = in_cluster.has_moved(stored, reader)

@@ -8,18 +8,19 @@ from urllib.parse import urlsplit
 
 from ingressctl.api import calls
 from ingressctl.api.calls import Call
+from ingressctl.api.formats.messages import spelling
 from ingressctl.api.kserve import modes
 from ingressctl.api.kserve.inferenceservices import KIND, InferenceService
 from ingressctl.api.refs import Ref
 from ingressctl.core import naming
-from ingressctl.core.calls import backends
+from ingressctl.core.calls import backends, targets
 from ingressctl.core.kinds import KNATIVE_SERVICE
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.routing import mesh_proxies
 from ingressctl.finding_codes import codes
 from ingressctl.sources.kserve.checks.context import KServeContext
 from ingressctl.sources.kserve.checks.traffic_splits import alias_callers
-from ingressctl.sources.kserve.inferenceservice.alias import alias_policies
+from ingressctl.sources.kserve.inferenceservice.alias import alias_policies, stored_alias
 
 
 def check(context: KServeContext) -> Iterator[Finding]:
@@ -55,6 +56,10 @@ def _suggest_host(call: Call, service: InferenceService, context: KServeContext)
     found = backends.identify_call(call, context.reader)
     if found and found.role == "alias":
         return f"{found.service}.{found.owner.namespace}"
+    alias = stored_alias.get_ref(service)
+    is_meant = call.target and spelling.suggest(call.target.name, (alias.name,))
+    if not found and is_meant and alias_callers.has_writer(context):
+        return f"{alias.name}.{alias.namespace}"
     return f"{service.object_name('predictor')}.{service.namespace}"
 
 
@@ -103,13 +108,14 @@ def _find_problem(call: Call, service: InferenceService, context: KServeContext)
         return "has a port that the local gateway does not serve" if port not in (0, 80) else ""
     if stored := context.snapshot.get(target):
         ports = [item.get("port") for item in (stored.get("spec") or {}).get("ports") or ()]
-        is_missing = port and ports and port not in ports
-        return f"has a port that Service {target.name} lacks" if is_missing else ""
+        lacks_port = port and ports and port not in ports
+        return f"has a port that Service {target.name} lacks" if lacks_port else ""
     if context.snapshot.get(Ref(*KNATIVE_SERVICE, *target[2:])):
         return "has a port that Knative does not serve" if port not in (0, 80, 443) else ""
     found = backends.identify(target, context.reader)
     owner = context.steps.get(found.owner) if found and found.is_predictor else None
-    return "names a Service that does not exist" if owner and owner.outcome.children else ""
+    is_missing = (owner and owner.outcome.children) or targets.is_missing(call, context.reader)
+    return "names a Service that does not exist" if is_missing else ""
 
 
 def _list_own_hosts(

@@ -65,6 +65,8 @@ class Bypass(Value, frozen=True):
     """The command that applies the remedy, if there is one."""
     canary: str = ""
     """The canary that gets all its requests, if the alias falls back to one."""
+    provider: str = ""
+    """The provider, if its lack of weights is the cause."""
 
     @property
     def help(self) -> str:
@@ -86,6 +88,7 @@ class Bypass(Value, frozen=True):
             version=f"canary {self.canary}" if self.canary else "the stable predictor",
             effect="are not split" if self.canary else "never reach a canary",
             remedy=self.help,
+            provider=self.provider,
         )
 
 
@@ -104,7 +107,8 @@ def find_total_bypass(service: InferenceService, reader: Reader) -> Bypass | Non
     )
     if _lacks_weights(provider, reader):
         remedy = suggest_providers(lambda other: bool(get_traits(other).in_cluster_split))
-        return Bypass("all callers", f"provider {provider} has no weights; {remedy}")
+        remedy = f"provider {provider} has no weights; {remedy}"
+        return Bypass("all callers", remedy, provider=provider)
     bypasses = list(find_bypasses(service, reader))
     split = in_cluster.select(service, reader)
     if split.alias_gateway and in_cluster.is_named(service, reader):

@@ -192,13 +192,18 @@ def _list_wanted(state):
     return {*public, *graphs}
 
 
+def _runs_plans(repository):
+    """Return whether a plan has an effect. Here, nothing steers KServe's Knative mode."""
+    return repository.main.mode == "Standard" or not repository.has_kserve
+
+
 def _escapes_plan(before, after):
     """Return whether a plan is removed, and its unfinished canary gets more or stays with a share.
 
     The files of a healthy canary are the same as those of one that was rolled back, so both count.
     """
     old, new = before.repository.main, after.repository.main
-    is_run = old.mode == "Standard" or not before.repository.has_kserve
+    is_run = _runs_plans(before.repository)
     is_promotion = old.mode == "Standard" and not new.canary  # the predictor takes its model
     if not (old.has_plan and old.canary and is_run) or new.has_plan or is_promotion:
         return False
@@ -230,7 +235,8 @@ def _find_temporary_harms(before, after):
 
 def _skips_canary(call, state):
     main, response = state.repository.main, state.responses[call].authorized
-    is_split = call.is_split and main.canary and main.max_percent and "m" in response.models
+    is_asked = main.canary and (main.max_percent if _runs_plans(state.repository) else main.percent)
+    is_split = call.is_split and is_asked and "m" in response.models
     is_explained = ":explain" in call.path or "explainer" in response.callers  # needs one model
     return is_split and not is_explained and not response.versions[main.canary.version]
 

@@ -271,3 +271,10 @@ def test_a_service_behind_an_old_network_policy_may_close_but_not_open(tmp_path)
     private = edit(public, is_private=True)
     assert_fails(judge(tmp_path, "kserve", private, public), codes.NETWORK_POLICY_BLOCKS)
     assert judge(tmp_path, "kserve", public, private).code == 0
+
+
+def test_a_step_may_not_move_to_an_address_that_loses_its_tags(tmp_path):
+    stable = build("ingressctl", ISTIO, "Knative", has_tags=True, graph_timeout=1)
+    named = edit(stable, **CANARY)
+    done = judge(tmp_path, "ingressctl", stable, named, edit(named, graph_target="predictor"))
+    assert_fails(done, codes.TAG_NOT_FORWARDED)

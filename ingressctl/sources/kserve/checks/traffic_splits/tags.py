@@ -53,7 +53,8 @@ def _check_transformer(service: InferenceService, context: KServeContext) -> Ite
 
 def _check_graph(graph: Raw, context: KServeContext) -> Iterator[Finding]:
     ref, lost = ref_of(graph), graphs.find_lost(graph, context.reader)
-    base = Reader(context.base, context.settings, providers=context.reader.providers)
+    previous = context.base.previous or context.base
+    base = Reader(previous, context.settings, providers=context.reader.providers)
     for item in {item.service: item for item in lost}.values():
         finding = Finding.of(
             codes.TAG_NOT_FORWARDED,

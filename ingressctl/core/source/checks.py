@@ -66,6 +66,7 @@ class CheckContext:
 
     simulation: SimulationView
     base: Snapshot
+    """The objects before any reconcile, with the change. Its `previous` is without the change."""
     settings: Settings
     reader: Reader
     steps: Mapping[Ref, ResultView]

@@ -278,3 +278,11 @@ def test_a_step_may_not_move_to_an_address_that_loses_its_tags(tmp_path):
     named = edit(stable, **CANARY)
     done = judge(tmp_path, "ingressctl", stable, named, edit(named, graph_target="predictor"))
     assert_fails(done, codes.TAG_NOT_FORWARDED)
+
+
+def test_an_old_policy_against_the_gateways_does_not_cover_a_new_graph(tmp_path):
+    before = build("kserve", ISTIO, "Knative")
+    blocking = NetworkPolicy("m", ("knative-serving", "team-a"))
+    before = replace(before, network_policies=(blocking,))
+    done = judge(tmp_path, "kserve", before, edit(before, graph_timeout=1))
+    assert_fails(done, codes.NETWORK_POLICY_BLOCKS)

@@ -89,7 +89,8 @@ def check_graph(obj: Raw, tracer: Tracer) -> Iterator[Finding]:
 def check_connections(obj: Raw, tracer: Tracer) -> Iterator[Finding]:
     """Report the NetworkPolicies that keep a graph's router from the pods of a step.
 
-    A call that passes a gateway has that gateway as its client, like any other request.
+    A call that passes a gateway has that gateway as its client, like any other request. Its finding
+    names the graph as failing, so that an old policy does not cover a new graph.
     """
     reader = tracer.tables.reader
     graph = _resolve(obj, tracer) if reader.has_any(NETWORK_POLICY) else None
@@ -104,8 +105,13 @@ def check_connections(obj: Raw, tracer: Tracer) -> Iterator[Finding]:
     for url in graph_resolver.list_urls(graph.spec):
         call, request = _build_call(graph.ref, url, tracer, may_use_mesh=has_sidecar)
         attempt = tracer.trace_call(call, request) if request.entry == MESH else None
-        for leaf in iter_leaves(attempt) if attempt else ():
-            if not (leaf.share and leaf.branch and leaf.service) or leaf.attempts[1:]:
+        leaves = [leaf for leaf in iter_leaves(attempt) if leaf.share] if attempt else []
+        if request.entry and (attempt is None or any(leaf.attempts[1:] for leaf in leaves)):
+            for finding in tracer.trace(request, request.entry).findings:
+                if finding.code == codes.NETWORK_POLICY_BLOCKS:
+                    yield replace(finding, failed_urls=frozenset({str(graph.ref)}))
+        for leaf in leaves:
+            if not (leaf.branch and leaf.service) or leaf.attempts[1:]:
                 continue
             service = leaf.service.ref
             servers = connection_ends.list_servers(service, leaf.branch.split.port, reader)

@@ -599,6 +599,25 @@ BENCHMARKS = (
         ),
     ),
     Benchmark(
+        "kserve-controller",
+        ("-m", "benchmarks.kserve_controller", "500"),
+        tuple(
+            row
+            for key, label, unit in (
+                ("ready_seconds", "500 new services: time until Ready", "s"),
+                ("ready_cpu", "500 new services: CPU", "s"),
+                ("apiserver_cpu", "500 new services: API server CPU", "s"),
+                ("restart_seconds", "restart: time until idle", "s"),
+                ("restart_cpu", "restart: CPU", "s"),
+                ("edit_p50_ms", "edit to route, p50", "ms"),
+                ("edit_cpu_ms", "edit to route, CPU", "ms"),
+                ("peak_mib", "peak memory", "MiB"),
+            )
+            for row in ((key, label, unit, ""), (f"{key}_to_kserve", "the same / KServe", "", ""))
+        ),
+        runs=1,
+    ),
+    Benchmark(
         "knative-services",
         ("-m", "benchmarks.serving.new_services", "200"),
         (

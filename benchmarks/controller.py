@@ -24,6 +24,7 @@ from e2e import charts, controllers
 from e2e.bed import apiserver, releases
 from e2e.bed import bed as beds
 from e2e.bed.bed import Bed
+from e2e.bed.processes import Component
 from e2e.controllers import Controller
 from e2e.raw_services import FLAGS, VALUES
 from e2e.scale import cluster, processes
@@ -232,7 +233,7 @@ async def measure_edits(
 
 
 async def time_edits(
-    client: RestClient, controller: Controller, count: int, turn: int = 0
+    client: RestClient, controller: Component, count: int, turn: int = 0
 ) -> dict[str, float]:
     """Edit `count` canaries one at a time. Each turn sets other weights than the one before."""
     before = processes.read_cpu_seconds(controller.pid)

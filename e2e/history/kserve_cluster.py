@@ -5,6 +5,7 @@ No ingressctl runs in it until a test installs a release. As a program, it opens
 
 import json
 import sys
+from pathlib import Path
 
 from e2e import gateway_config, terminal
 from e2e.addons import chart, envoy_gateway, istio, knative, kourier, kserve, manifests
@@ -14,6 +15,7 @@ from e2e.history.installations import Installation
 from e2e.knative import network_layers
 from e2e.mesh import scenarios
 from e2e.pods import shell
+from e2e.pods.images import kserve_home
 from ingressctl.api.annotations.keys import ALLOW_EDIT
 
 GATEWAY = f"{istio.NAMESPACE}/kserve-ingress-gateway"
@@ -35,6 +37,17 @@ spec:
   gatewayClassName: eg
   listeners: [{name: http, port: 80, protocol: HTTP, allowedRoutes: {namespaces: {from: All}}}]
 """
+_AGENT = """
+import http.server
+
+class Handler(http.server.BaseHTTPRequestHandler):
+    def do_GET(self):
+        self.send_response(200)
+        self.end_headers()
+
+http.server.HTTPServer(("", 9081), Handler).serve_forever()
+"""
+"""Passes the probe of the sidecar that KServe adds to a model without a `storageUri`."""
 _KNATIVE_CONFIG = {
     "config-features": {"kubernetes.podspec-fieldref": "enabled"},
     "config-network": {"domain-template": "{{.Name}}-{{.Namespace}}.{{.Domain}}"},
@@ -83,6 +96,13 @@ def install_standard(bed: Bed) -> None:
     kserve.install(bed, enableGatewayApi=True, kserveIngressGateway="kserve/kserve-ingress-gateway")
     kserve.set_default_mode(bed, "Standard")
     envoy_gateway.expose(bed, "kserve-ingress-gateway")
+
+
+def list_standard_images() -> dict[str, list[str]]:
+    """Return the command for each further image that the page for Standard mode needs."""
+    program = Path(kserve_home.__file__).with_name("kserve_transformer.py")
+    transformer = [str(kserve_home.ensure_python()), str(program)]
+    return {"prepare": transformer, "agent": [sys.executable, "-c", _AGENT]}
 
 
 def _finish(bed: Bed) -> None:
@@ -144,6 +164,7 @@ def main() -> int:
         return 2
     try:
         images = kserve.list_images() | (kourier.list_images() if name == "kourier" else {})
+        images |= list_standard_images() if name == "standard" else {}
     except prerequisites.UnavailableError as error:
         return prerequisites.report(error)
     hint = "$GATEWAY is the public gateway. The model format `echo` has a runtime."

@@ -7,10 +7,8 @@ import contextlib
 import http.client
 import json
 import re
-import sys
 import threading
 from collections import Counter
-from pathlib import Path
 
 import pytest
 import yaml
@@ -20,7 +18,6 @@ from e2e.addons import flux, kserve, manifests
 from e2e.bed import bed as beds
 from e2e.bed import poll
 from e2e.history import kserve_cluster
-from e2e.pods.images import kserve_home
 from ingressctl.api.formats.merge_patch import apply_merge_patch
 
 PARTS = (beds.CONTROLLERS,)
@@ -47,17 +44,6 @@ IN_STANDARD_MODE = {
     "PREV   LATEST": "STABLE BLUE",
     "STATE   MODEL": "STATE",
 }
-AGENT = """
-import http.server
-
-class Handler(http.server.BaseHTTPRequestHandler):
-    def do_GET(self):
-        self.send_response(200)
-        self.end_headers()
-
-http.server.HTTPServer(("", 9081), Handler).serve_forever()
-"""
-"""Passes the probe of the sidecar that KServe adds to a model without a `storageUri`."""
 OTHER_PLATFORMS = re.compile(r"(?i).*(?:knative|istio).*")
 
 
@@ -136,9 +122,7 @@ def read_edit(heading):
 
 @pytest.fixture(scope="module")
 def images():
-    program = Path(kserve_home.__file__).with_name("kserve_transformer.py")
-    transformer = [str(kserve_home.ensure_python()), str(program)]
-    return kserve.list_images() | {"prepare": transformer, "agent": [sys.executable, "-c", AGENT]}
+    return kserve.list_images() | kserve_cluster.list_standard_images()
 
 
 @pytest.fixture(scope="module")

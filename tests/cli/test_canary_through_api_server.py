@@ -9,6 +9,7 @@ from aiohttp import web
 
 from ingressctl.api.records import replace
 from ingressctl.cli.canary.compare import routes, runner
+from ingressctl.cli.canary.target import Target
 from ingressctl.cluster.rollouts.comparison import replay
 from ingressctl.plan.describe import proxied_routes
 from tests.cli.compare_servers import ROWS, predict
@@ -44,6 +45,14 @@ def test_versions_without_tags_are_compared_at_their_services(cluster):
     }
     assert "no tag leads to stable; calling the pods through the API server" in done.err
     assert not any(name in (done.out + done.err).lower() for name in ("knative", "istio"))
+
+
+def test_the_column_of_models_is_shown_only_if_one_is_known(cluster, monkeypatch):
+    monkeypatch.setattr(Target, "find_model", lambda *_: "")
+    assert compare(cluster).out.split()[:3] == ["VARIANT", "BACKEND", "STATUS"]
+    monkeypatch.setattr(Target, "find_model", lambda _, name, __: "s3://a" if name == BLUE else "")
+    out = compare(cluster).out
+    assert all(text in out for text in ("MODEL", "s3://a", "<unknown>"))
 
 
 def test_a_gateway_that_cannot_be_reached_is_left_out(cluster, monkeypatch):

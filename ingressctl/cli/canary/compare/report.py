@@ -60,8 +60,7 @@ def print_report(report: Report, output_format: str, printer: Printer) -> None:
 
 def _format_text(report: Report) -> Iterator[str]:
     tally, findings = report.tally, report.tally.findings
-    rows = tuple(map(_format_side, report.sides, tally.sides, strict=True))
-    yield from (*table_format.format_lines(TextTable(_SIDE_TITLES, rows), titles=True), "")
+    yield from (*table_format.format_lines(_build_side_table(report), titles=True), "")
     if findings.difference_count:
         titles = ("LINE", "PATH", *(side.tag.upper() for side in report.sides))
         rows = tuple(map(_format_difference, islice(report.log, MAX_LISTED)))
@@ -143,13 +142,22 @@ def _format_location(difference: Mapping[str, Any]) -> str:
     return format_location(source, difference["line"], difference.get("item", 1))
 
 
-def _format_side(side: Side, totals: SideTotals) -> tuple[str, ...]:
+def _build_side_table(report: Report) -> TextTable:
+    """Return a row for each version. The column of models is left out if neither names one."""
+    has_models = any(side.model for side in report.sides)
+    titles = tuple(title for title in _SIDE_TITLES if has_models or title != "MODEL")
+    pairs = zip(report.sides, report.tally.sides, strict=True)
+    return TextTable(titles, tuple(_format_side(*pair, has_models=has_models) for pair in pairs))
+
+
+def _format_side(side: Side, totals: SideTotals, *, has_models: bool) -> tuple[str, ...]:
     statuses = (f"{code or 'none'} x{count}" for code, count in sorted(totals.statuses.items()))
     latencies = (
         "-" if seconds is None else f"{1000 * seconds:.0f}ms"
         for seconds in map(totals.compute_latency, (50, 99))
     )
-    return (side.tag, side.backend, side.model or "<unknown>", ", ".join(statuses), *latencies)
+    model = (side.model or "<unknown>",) if has_models else ()
+    return (side.tag, side.backend, *model, ", ".join(statuses), *latencies)
 
 
 def _format_difference(difference: Mapping[str, Any]) -> tuple[str, ...]:

@@ -89,8 +89,7 @@ def list_pending(
     stored = rollouts.read_progress(obj)
     if stored and stored.is_idle and stored.size and stored.size.waiting_for:
         yield f"waiting for {stored.size.waiting_for}"
-    if len(shares) > 1 and not control_annotations.is_external(obj) and is_routed(shares, result):
-        yield from _compare_shares(shares)
+    yield from compare_shares(obj, shares, result)
     yield from (f"the new {name} does not serve yet" for name in _list_late_followers(obj))
     bypassed = ready_state.get_condition(obj, conditions.CANARY_BYPASSED)
     if bypassed.reason == conditions.CALLERS_MOVING:
@@ -204,7 +203,12 @@ def is_routed(shares: Sequence[Share], result: ReconcileResult | None) -> bool:
     return any(backend.service.name == share.backend for backend in backends for share in shares)
 
 
-def _compare_shares(shares: Sequence[Share]) -> Iterator[str]:
+def compare_shares(
+    obj: Raw, shares: Sequence[Share], result: ReconcileResult | None
+) -> Iterator[str]:
+    """Yield how the served shares differ from the desired ones, if routes are to apply those."""
+    if len(shares) <= 1 or control_annotations.is_external(obj) or not is_routed(shares, result):
+        return
     for share in shares:
         if share.served is None:
             yield f"no accepted route has a weight for {share.variant} yet"

@@ -44,6 +44,7 @@ from ingressctl.sources.kserve.inferenceservice.workloads.callers import (
     bypassed_canaries,
     split_bypass,
 )
+from ingressctl.sources.kserve.inferenceservice.workloads.callers.split_bypass import Bypass
 from ingressctl.sources.kserve.inferenceservice.workloads.canary_changes import handover
 
 REVISION = (KNATIVE, "Revision")
@@ -88,6 +89,8 @@ class TrafficSplit(Record):
 
     owner: Ref
     shares: tuple[Share, ...]
+    bypass: Bypass | None = None
+    """Why every known caller goes to one version, whatever the routes say."""
 
 
 def find(
@@ -113,12 +116,12 @@ def find(
         service = views.read(node.obj, reader)
     except FieldTypeError:
         return ()
-    shares = (
-        tuple(_list_stopped_shares(service))
-        or tuple(_list_status_shares(service, progress))
-        or tuple(_list_standard_shares(service, tuple(rows), reader, progress))
-    )
-    return (TrafficSplit(node.ref, shares),)
+    shares = tuple(_list_stopped_shares(service)) or tuple(_list_status_shares(service, progress))
+    if shares:
+        return (TrafficSplit(node.ref, shares),)
+    bypass = _find_total_bypass(service, reader) if service.canaries else None
+    shares = tuple(_list_standard_shares(service, tuple(rows), reader, progress, bypass))
+    return (TrafficSplit(node.ref, shares, bypass),)
 
 
 def explain_bypasses(obj: Raw, reader: Reader) -> Iterator[str]:
@@ -198,6 +201,7 @@ def _list_standard_shares(
     rows: tuple[RouteRow, ...],
     reader: Reader,
     progress: Progress | None,
+    bypass: Bypass | None,
 ) -> Iterator[Share]:
     """Yield the shares of the stable predictor and its canaries."""
     snapshot = reader.snapshot
@@ -211,7 +215,8 @@ def _list_standard_shares(
     running = handover.iter_predictor_names(snapshot.owned(service.owner))
     others = [name for name in running if name not in desired]
     served = _compute_served_percents((*desired, *others), rows)
-    if canaries and (served or not rows) and _is_never_split(service, reader):
+    is_moving = service.entry != "predictor" and split_bypass.read_move(service)
+    if canaries and (served or not rows) and (bypass or is_moving):
         canary = split_bypass.find_fallback_canary(service, reader)
         sole = service.build_predictor_name(canary) if canary else stable
         served = {**dict.fromkeys(desired, 0), sole: FULL_PERCENT}
@@ -233,14 +238,11 @@ def _list_standard_shares(
         yield Share(name, percent, served.get(name), state, role, variant=variant, backend=name)
 
 
-def _is_never_split(service: InferenceService, reader: Reader) -> bool:
-    """Return whether every known caller goes to one version, whatever the routes say."""
-    if service.entry != "predictor" and split_bypass.read_move(service):
-        return True
+def _find_total_bypass(service: InferenceService, reader: Reader) -> Bypass | None:
     try:
-        return split_bypass.find_total_bypass(service, reader.for_aliases()) is not None
+        return split_bypass.find_total_bypass(service, reader.for_aliases())
     except ConfigError:  # has its own finding
-        return False
+        return None
 
 
 def _find_failure(deployment: OwnerNode) -> ReadyState | None:

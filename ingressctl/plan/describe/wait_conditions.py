@@ -1,9 +1,9 @@
 """Decide whether a `wait` has succeeded, should continue, or can never succeed.
 
 A failure is terminal if it needs the user to act: an admission rejection, a missing CRD, an invalid
-ConfigMap, a name or host conflict, a model or revision that fails at startup, or an exceeded
-progress deadline. A missing image, node, runtime or gateway is not terminal, nor is a conflicting
-object that is being deleted.
+ConfigMap, a name or host conflict, a model or revision that fails at startup, an exceeded progress
+deadline, or a share that no caller can reach without an edit. A missing image, node, runtime or
+gateway is not terminal, nor is a conflicting object that is being deleted.
 """
 
 import re
@@ -319,9 +319,8 @@ def _evaluate_traffic(
         return WaitStatus.pending(RootCause(ref, "", text))
     if failed := _evaluate_update(description) or _find_unserved_route(description):
         return failed
-    shares = [share for split in description.splits for share in split.shares]
     is_excused = progress is not None and progress.wait in _OUTSIDE_WAITS
-    for share in shares:
+    for share in (share for split in description.splits for share in split.shares):
         if share.desired and share.state.is_unready and not is_excused:
             cause = RootCause(ref, f"{share.variant} is not ready", share.state.text)
             if share.state.reason in TERMINAL_REASONS:
@@ -331,12 +330,30 @@ def _evaluate_traffic(
             return WaitStatus.pending(plan if is_explained else cause)
     if progress and not _has_reached(progress, expected):
         return WaitStatus.pending(plan)
+    return _find_bypassed_split(description) or _evaluate_weights(description, settings)
+
+
+def _evaluate_weights(description: Description, settings: Settings) -> WaitStatus:
+    """Wait until the routes and the pods have followed the desired shares."""
+    ref = description.ref
+    shares = [share for split in description.splits for share in split.shares]
     pending = chain(
         rollout_state.list_pending(description.node, shares, description.step),
         rollout_state.list_pending_at_alias(description.node, description.step, settings),
     )
     reason = next(pending, "") or next(idle_canaries.list_pending(description), "")
     return WaitStatus.pending(RootCause(ref, "", reason)) if reason else WaitStatus.done()
+
+
+def _find_bypassed_split(description: Description) -> WaitStatus | None:
+    """Return the status of a wait for shares that differ because the callers avoid the split."""
+    for split in description.splits:
+        differences = rollout_state.compare_shares(description.obj, split.shares, description.step)
+        if (bypass := split.bypass) and (difference := next(differences, "")):
+            text = f"{difference}, because requests from {bypass.caller} are not split"
+            cause = RootCause(description.ref, "", text, bypass.help)
+            return WaitStatus.failed(cause) if bypass.needs_edit else WaitStatus.pending(cause)
+    return None
 
 
 def _find_unserved_route(description: Description) -> WaitStatus | None:

@@ -67,6 +67,8 @@ class Bypass(Value, frozen=True):
     """The canary that gets all its requests, if the alias falls back to one."""
     provider: str = ""
     """The provider, if its lack of weights is the cause."""
+    needs_edit: bool = False
+    """Whether only the user can end it. A gateway or a route, in contrast, may yet become ready."""
 
     @property
     def help(self) -> str:
@@ -108,7 +110,7 @@ def find_total_bypass(service: InferenceService, reader: Reader) -> Bypass | Non
     if _lacks_weights(provider, reader):
         remedy = suggest_providers(lambda other: bool(get_traits(other).in_cluster_split))
         remedy = f"provider {provider} has no weights; {remedy}"
-        return Bypass("all callers", remedy, provider=provider)
+        return Bypass("all callers", remedy, provider=provider, needs_edit=True)
     bypasses = list(find_bypasses(service, reader))
     split = in_cluster.select(service, reader)
     if split.alias_gateway and in_cluster.is_named(service, reader):
@@ -143,7 +145,8 @@ def find_bypasses(service: InferenceService, reader: Reader) -> Iterator[Bypass]
     is_private = service.spec.transformer is None and _is_cluster_local(service, reader)
     if is_private and not is_address_split(service, reader):
         canary = find_fallback_canary(service, reader)
-        yield Bypass(_ALL_CALLERS, describe_remedy(service, reader), canary=canary)
+        remedy, needs_edit = describe_remedy(service, reader), _is_split_off(service, reader)
+        yield Bypass(_ALL_CALLERS, remedy, canary=canary, needs_edit=needs_edit)
         return
     alias = in_cluster.get_route_name(service)
     known = list(_list_callers(service, reader))
@@ -163,6 +166,7 @@ def find_bypasses(service: InferenceService, reader: Reader) -> Iterator[Bypass]
             "the clients of KServe's status.address",
             f"have them call {url}, and confirm that with the annotation "
             f'{in_cluster.ANNOTATION}: "true"',
+            needs_edit=not split.has_mesh_route,
         )
 
 
@@ -268,6 +272,13 @@ def describe_mesh(service: InferenceService, reader: Reader) -> str:
     return "; or give the caller a sidecar, and check that the mesh accepts the in-cluster route"
 
 
+def _is_split_off(service: InferenceService, reader: Reader) -> bool:
+    """Return whether the set-up or a setting rules out a split of the calls in the cluster."""
+    can_split = reader.settings.controller.routes.splits_in_cluster_calls
+    is_enabled = can_split and reader.is_enabled(Switch.SPLIT_IN_CLUSTER)
+    return not is_enabled or in_cluster.get_setting(service) == "false"
+
+
 def _with_canary(service: InferenceService) -> InferenceService:
     return service.with_raw({**service.raw, "status": {**service.status, "canaryStatuses": []}})
 
@@ -304,7 +315,8 @@ def _check_caller(
         is_moved = not caller.host and in_cluster.has_moved(service, reader)
         is_on_alias = split.is_kept and (is_moved or caller.target == stored_alias.get_ref(service))
         canary = find_fallback_canary(service, reader) if is_on_alias else ""
-        return Bypass(subject, describe_remedy(service, reader), caller.ref, canary=canary)
+        remedy, needs_edit = describe_remedy(service, reader), _is_split_off(service, reader)
+        return Bypass(subject, remedy, caller.ref, canary=canary, needs_edit=needs_edit)
     if caller.is_component and split.has_mesh_route and has_proxy(service, caller, reader):
         name = in_cluster.get_mesh_route_name(service, has_alias=True)
         return Bypass(subject, f"check that the mesh accepts route {name}", caller.ref)
@@ -315,7 +327,7 @@ def _check_caller(
     if follows_address and not caller.host:
         return None
     remedy, command = caller_edits.describe(caller, service, reader)
-    return Bypass(subject, remedy, caller.ref, command)
+    return Bypass(subject, remedy, caller.ref, command, needs_edit=not split.has_mesh_route)
 
 
 def is_meshed(

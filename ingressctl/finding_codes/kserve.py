@@ -47,7 +47,8 @@ BACKEND_DELETED_BEFORE_ROUTE = define(
     "{remedy}",
 )
 """Cause: KServe deletes a canary or a former predictor before it updates the routes. Beside KServe,
-ingressctl's webhook keeps a removed canary until its traffic has left, but not a former predictor.
+ingressctl's webhook keeps a removed canary until it has left the routes that ingressctl writes. It
+waits for none of KServe's own routes, and keeps no former predictor.
 
 Example: On KServe alone, a canary at 50% is removed from `spec.canary`.
 

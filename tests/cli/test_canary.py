@@ -329,7 +329,9 @@ def test_a_promotion_beside_kserve_takes_one_edit(path):
 
 @pytest.mark.parametrize("flags", ["--setup kserve", "--setup rollouts", "--provider istio", ""])
 def test_a_promotion_takes_three_edits_if_kserve_may_be_alone(path, flags):
-    assert "copies the model" in canary(path, f"promote blue {flags}").err
+    first = canary(path, f"promote blue {flags}").err
+    assert "copies the model" in first
+    assert "KServe alone deletes" not in first
     assert path.read_text() == STANDARD.replace("iris/1", "iris/2")
     assert "has the same model as blue" in canary(path, "abort blue --dry-run").err
     assert "gives the canary 0%" in canary(path, f"promote blue {flags}").err

@@ -48,8 +48,8 @@ def select_file_edit(
         step = changes.compute(target.obj, target, staged)
         if step.obj != target.obj:
             printer.warn(
-                f"KServe alone deletes a canary at once, so a promotion takes several edits. "
-                f"{action} Deploy it, run {wait}, and then run promote again."
+                "KServe deletes a canary before it updates its routes, so a promotion takes "
+                f"several edits. {action} Deploy it, run {wait}, and then run promote again."
             )
             return staged, step
     printer.warn("This is the last edit. Deploy it only after the earlier ones have rolled out.")

@@ -39,9 +39,9 @@ def ask(cluster, folder, *words):
     return cli_runner.run(*words, *flags)
 
 
-def list_codes(result):
+def list_codes(result, key="findings"):
     assert result.out, result.err
-    findings = json.loads(result.out)["findings"]
+    findings = json.loads(result.out)[key]
     return sorted(item["code"] for item in findings if item["level"] != "info")
 
 
@@ -170,3 +170,57 @@ def test_the_last_edit_of_a_promotion_gives_the_canary_no_share_again(cluster):
     assert held["blue"]["trafficPercent"] == 0
     cluster.settle()
     assert "canary" not in cluster.get(service())["spec"]
+
+
+def wait(cluster, folder, *flags):
+    dump = releases.write(folder / "dump.json", list(cluster.api.objects.values()))
+    flags = ("-n", NAMESPACE, "--against", dump, "--kserve-release=0.21", *flags)
+    return cli_runner.run("wait", "isvc/m", *flags)
+
+
+@pytest.mark.parametrize(
+    ("setup", "remedy"),
+    [("rollouts", "set --predictor_host to m-incluster"), ("kserve", "values/rollouts.yaml")],
+)
+def test_wait_fails_at_once_only_for_a_share_that_needs_an_edit(cluster, tmp_path, setup, remedy):
+    cluster.deploy(service("v1", "v2", 0, calls_alias=False))
+    result = wait(cluster, tmp_path, f"--setup={setup}")
+    assert result.code == 0, result.err
+
+    cluster.deploy(service("v1", "v2", 30, calls_alias=False))
+    result = wait(cluster, tmp_path, f"--setup={setup}")
+    assert result.code == 3
+    assert "will not become ready" in result.err
+    assert "not 70%, because requests from the transformer are not split" in result.err
+    assert remedy in result.err
+
+
+def test_wait_goes_on_while_the_gateway_of_an_alias_is_missing(cluster, tmp_path):
+    cluster.api.remove(Ref(*GATEWAY, "gateways", "local"))
+    cluster.deploy(service("v1", "v2", 30))
+    error = wait(cluster, tmp_path, "--setup=rollouts").err
+    assert "is not ready: stable has 100% of the traffic, not 70%, because requests" in error
+
+
+def check_removal(cluster, folder, manifest):
+    manifest["spec"]["canary"] = []  # an apply would keep the list if the manifest omitted it
+    edit = releases.write(folder / "edit.json", [manifest])
+    result = ask(cluster, folder, "check", "-f", edit, "-ojson")
+    assert "the apply keeps" not in result.err
+    return result
+
+
+@pytest.mark.parametrize("stable", ["v1", "v2"], ids=["removal", "promotion"])
+@pytest.mark.parametrize("labels", [None, PRIVATE], ids=["public", "private"])
+def test_a_held_canary_draws_a_warning_only_for_kserves_routes(cluster, tmp_path, labels, stable):
+    cluster.deploy(service(labels=labels), service("v1", "v2", 30, labels=labels))
+    result = check_removal(cluster, tmp_path, service(stable, labels=labels))
+    assert list_codes(result, "introduced") == ([] if labels else ["IC7403"])
+    assert ("drains only the alias" in result.out) == (not labels)
+
+
+def test_a_canary_without_an_alias_is_not_held(cluster, tmp_path):
+    cluster.deploy(service("v1", "v2", 30, calls_alias=False))
+    result = check_removal(cluster, tmp_path, service("v2", calls_alias=False))
+    assert list_codes(result, "introduced") == ["IC7402", "IC7403"]
+    assert "drains only the alias" not in result.out

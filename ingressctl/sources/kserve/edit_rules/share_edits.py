@@ -58,7 +58,10 @@ def check_shifts(before: ServiceScope, after: ServiceScope) -> Iterator[Finding]
     old, new = _compute_served_shares(before, after)
     # The webhook keeps a removed canary until its traffic has left, and a promoted one its share.
     for name in map(before.service.canary_name, before.service.canaries):
-        if name not in new and held_handover.can_hold(after):
+        if name not in new and _is_held(name, before, after):
+            if old[name] and _has_kserves_route(name, before):
+                reason = "ingressctl drains only the alias, not KServe's own routes"
+                yield _report_deletion(name, old[name], after, f", because {reason}")
             predictor = after.service.object_name("predictor")
             is_promoted = _name_model(before, name) == _name_model(after, predictor)
             new[name] = min(old[name], new[predictor]) if is_promoted else 0
@@ -69,9 +72,38 @@ def check_shifts(before: ServiceScope, after: ServiceScope) -> Iterator[Finding]
         if name in new:
             yield from _check_new_model(before, after, name, old, new)
         elif share and has_remaining_backend:
-            remedy = _suggest_draining(name, after)
-            ref, code = after.service.ref, codes.BACKEND_DELETED_BEFORE_ROUTE
-            yield Finding.of(code, ref, backend=name, percent=share, remedy=remedy)
+            yield _report_deletion(name, share, after)
+
+
+def _is_held(name: str, before: ServiceScope, after: ServiceScope) -> bool:
+    """Return whether a removed canary stays until the routes that ingressctl writes have left it.
+
+    If those are only aliases, a canary that no alias leads to is released at once.
+    """
+    if not held_handover.can_hold(after):
+        return False
+    if not after.reader.settings.of_alias_writer:
+        return True
+    return bool(stored_routes.get_weight(before.service.owner, name, before.reader.for_aliases()))
+
+
+def _has_kserves_route(name: str, scope: ServiceScope) -> bool:
+    """Return whether a route that KServe writes beside the alias gives a backend traffic."""
+    owner, reader = scope.service.owner, scope.reader
+    own = stored_routes.list_objects(owner, reader.for_aliases())
+    others = (route for route in stored_routes.list_objects(owner, reader) if route not in own)
+    backends = stored_routes.iter_object_backends(others, reader.providers)
+    return any(item.service.name == name and item.weight != 0 for item in backends)
+
+
+def _report_deletion(backend: str, share: int, after: ServiceScope, reason: str = "") -> Finding:
+    return Finding.of(
+        codes.BACKEND_DELETED_BEFORE_ROUTE,
+        after.service.ref,
+        backend=backend,
+        percent=share,
+        remedy=_suggest_draining(backend, after) + reason,
+    )
 
 
 def _compute_served_shares(before: ServiceScope, after: ServiceScope) -> tuple[Shares, Shares]:

@@ -51,7 +51,7 @@ def is_enabled(reader: Reader) -> bool:
 def can_hold(scope: ServiceScope) -> bool:
     """Return whether the controller would move a removed canary's traffic."""
     is_running = not (scope.service.stopped or is_paused(scope.service.raw))
-    return scope.is_standard and is_running and is_enabled(scope.reader)
+    return scope.is_standard and is_running and is_enabled(scope.reader.for_aliases())
 
 
 def _is_routed(service: InferenceService, canary: str, reader: Reader) -> bool:

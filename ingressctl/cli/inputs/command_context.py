@@ -626,7 +626,11 @@ def add_cluster_objects(
     queries = (ListRequest(item, (namespace,) if namespace else ()) for item in resources)
     result = cluster_reader.list_objects(queries, base, context.namespace)
     denials.report(result.refused, printer, are_required=True)
-    known = BaseSnapshot(context.overlay.base, absent=context.settings.absent)
+    # An object that an earlier list had may have been deleted since.
+    stored = context.overlay.base
+    earlier = (obj for item in resources for obj in stored.list(item.identity, namespace or None))
+    rest = stored.overlay((), without=map(ref_of, earlier))
+    known = BaseSnapshot(rest, absent=context.settings.absent)
     extended = cluster_reader.extend(known, result, printer)
     return replace(
         context,

@@ -114,9 +114,7 @@ class Move:
     def upgrade(self, stage: str, values: Values) -> set[str]:
         """Apply a stage, check its routes against the preview, and return that one's findings."""
         (self._shell.folder / "values.json").write_text(json.dumps(values))
-        self._shell.run(
-            f"helm template {_RELEASE} --is-upgrade --dry-run=server >next.yaml"
-        )
+        self._shell.run(f"helm template {_RELEASE} --is-upgrade --dry-run=server >next.yaml")
         output = self._shell.run("ingressctl preview -f next.yaml -o json --exit-zero 2>findings")
         predicted = _list_routed_hosts(json.loads(output)["items"])
         found = (self._shell.folder / "findings").read_text()

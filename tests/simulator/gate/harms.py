@@ -259,7 +259,8 @@ def _skips_transformer(state):
     main = state.repository.main
     response = state.responses.get(Call(NAMES.format_local_host("g")))
     is_expected = main.transformer and not main.graph_target
-    return bool(is_expected and response and "" in response.authorized.callers)
+    is_answered = response and response.authorized.share
+    return bool(is_expected and is_answered and "" in response.authorized.callers)
 
 
 def _ignores_new_tags(before, after):

@@ -26,7 +26,7 @@ def qualify(
     remedy = (
         "this does not apply if your cluster sets enableGatewayApi; to settle it, add its "
         f"{cache_filter.get_config_map_ref(context.settings)} or KServe's chart values to the "
-        "files, or use --against cluster"
+        "files, or compare with --against cluster"
     )
     if context.settings.controller.routes.has_providers:
         remedy += "; --provider selects another provider"

@@ -98,7 +98,12 @@ def find(before, after):
 
 
 def _find_wrong_models(before, after):
-    for call in before.responses:
+    # If a plan that nothing runs already kept the canary idle, no new address is to blame.
+    main = before.repository.main
+    was_idle = not (_runs_plans(before.repository) or main.percent) and any(
+        _skips_canary(call, before) for call in main.list_own_calls()[:1]
+    )
+    for call in () if was_idle else before.responses:
         is_new = not (_was_broken(call, before) or _skips_canary(call, before))
         is_only_url = call.host == NAMES.format_local_host("g") and after.repository.is_kserve_alone
         if is_new and (_is_public(call) or is_only_url) and _skips_canary(call, after):
@@ -235,8 +240,7 @@ def _find_temporary_harms(before, after):
 
 def _skips_canary(call, state):
     main, response = state.repository.main, state.responses[call].authorized
-    is_asked = main.canary and (main.max_percent if _runs_plans(state.repository) else main.percent)
-    is_split = call.is_split and is_asked and "m" in response.models
+    is_split = call.is_split and main.canary and main.max_percent and "m" in response.models
     is_explained = ":explain" in call.path or "explainer" in response.callers  # needs one model
     return is_split and not is_explained and not response.versions[main.canary.version]
 

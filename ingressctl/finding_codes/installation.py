@@ -290,8 +290,8 @@ KSERVE_WRITES_ROUTES = define(
     "error",
     "KServe also writes the routes",
     "KServe and the controller both write the routes of {mode} mode, and overwrite each other",
-    "set {setting} in the ingress key of inferenceservice-config, and KServe's chart value "
-    "kserve.controller.gateway.{setting}",
+    "set {setting} to true in the ingress key of inferenceservice-config, and also KServe's chart "
+    "value kserve.controller.gateway.{setting}",
 )
 """Cause: KServe and ingressctl both write the routes of one deployment mode, and overwrite each
 other's changes.

@@ -145,6 +145,8 @@ def test_only_the_examples_that_need_a_gateway_fail_on_the_default_ingress(tmp_p
     without_settings = shutil.ignore_patterns(".ingressctl.yaml")
     path = shutil.copytree(EXAMPLES, tmp_path / "examples", ignore=without_settings) / name
     flags = ("--against", "none", "--fail-on", "warning", "--setup", "routes")
+    if name != "demo":  # it has its own ConfigMap
+        flags += ("--set", "inferenceservice-config.ingress.enableGatewayApi=false")
     done = run("check", "-f", path, *flags)
     assert done.code == int(Path(name).stem in NEED_A_GATEWAY), done.out
 

@@ -141,7 +141,11 @@ def _find_new_failures(before, after):
         responses = [after.responses[call].authorized for call in own]
         if responses and not any(item.share for item in responses):
             yield f"{rule} never answers: {responses[0].error}"
+    domains = (after.repository.main.domain, before.repository.main.domain)
+    broken = {call for call in _list_wanted(before) if not before.responses[call].authorized.share}
     for call in _list_wanted(after) - _list_wanted(before):
+        if call._replace(host=call.host.replace(*domains)) in broken:  # it has only moved
+            continue
         if not (response := after.responses[call].authorized).share:
             yield f"{call} never answers: {response.error}"
 

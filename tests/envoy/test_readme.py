@@ -48,7 +48,7 @@ async def test_the_offline_commands_work_in_order(tmp_path, monkeypatch):
                 assert run(*words).code == 0
             elif words[0] == "render":
                 done = run(*words)
-                assert (done.code, f"kind: {shown}\n" in done.out) == (0, True)
+                assert (done.code, done.out.startswith(f"{shown} demo/iris\n")) == (0, True)
             elif words[0] == "up":
                 address = await stack.enter_async_context(run_up(tmp_path, words[1:]))
             elif program == "curl":

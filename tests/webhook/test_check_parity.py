@@ -31,7 +31,7 @@ NOT_DENIED = {
     "KServe admits it, and the API server refuses the generated Deployment": "IC3615",
     "it depends on other objects, which may be applied in any order": (
         "IC1304 IC2004 IC2101 IC2503 IC2505 IC2509 IC3001 IC4201 IC4401 IC5001 IC5003 IC5101 "
-        "IC3619 IC7204 IC8101"
+        "IC3609 IC3619 IC7204 IC8101"
     ),
     "it is about routes, policies or gateways, which the webhook does not intercept": (
         "IC2201 IC2202 IC2203 IC2301 IC3302 IC3305 IC3328 IC3401 IC4604 IC4606 IC5004 IC5005 "

@@ -1,4 +1,4 @@
-"""What a reconcile has read, and whether it found anything. `Reader` records these.
+"""The records of a reconcile's reads, which `Reader` writes. Each says whether it found anything.
 
 `what` names the question, and `key` tells a lookup from the others of that question. A get or a
 list with a `projection` depends only on what that returns for each object.

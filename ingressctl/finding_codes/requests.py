@@ -520,7 +520,7 @@ CONTAINER_PORT_MISMATCH = define(
     "{problem}",
     "{remedy}",
 )
-"""Cause: Two containers of a pod use the same port, a server is told to listen on another port than
+"""Cause: Two containers of a pod use the same port, a server is set to listen on another port than
 the one that gets its requests, or a transformer calls the predictor on the wrong port or with the
 wrong protocol. The pod never becomes ready, or its requests fail.
 

@@ -338,7 +338,7 @@ TAG_NOT_FORWARDED = define(
     "{remedy}; or call the tag's host",
 )
 """Cause: A transformer and KServe's graph router make their own request to the predictor, and leave
-out the tag header unless they are told to forward it. Or they call an address at which no route
+out the tag header unless they are set to forward it. Or they call an address at which no route
 reads it. ingressctl's routes and its router refuse a tag that another version could answer.
 KServe's router ignores the tag if the graph has no such route. The level is info for a transformer
 that does not declare the header.

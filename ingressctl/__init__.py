@@ -17,4 +17,4 @@ do no I/O.
 - `api`: resource types, defaulting, validation and data formats.
 """
 
-__version__ = "0.14.0"
+__version__ = "0.15.0"

@@ -37,7 +37,7 @@ DEFAULT_PORT = 8080
 KUBELET_SYNC_SECONDS = 90
 """The kubelet refreshes a pod's mounted ConfigMap this late, unless an annotation changes."""
 RELOAD_SECONDS = 1.5
-EARLIER_ROUTER = "router:earlier"
+EARLIER_ROUTER = "router:0.14.0"
 """The image of a router that ignores tag filters."""
 
 

@@ -44,6 +44,20 @@ def test_a_new_rule_fails_behind_an_old_network_policy(tmp_path):
     assert (done.code, "caused by IC3610" in done.out) == (1, True), done.out
 
 
+@pytest.mark.parametrize(
+    ("setup", "way"),
+    [
+        ("ingressctl", {"has_mapping": True}),
+        ("kserve", {"graph_timeout": 1, "is_graph_exposed": False}),
+    ],
+)
+def test_a_policy_that_admits_an_old_way_to_a_private_model_fails(setup, way, tmp_path):
+    admitted = build(setup, ISTIO, "Knative", is_private=True, label=KNATIVE_LABEL, **way)
+    blocked = replace(admitted, network_policies=(NetworkPolicy("m", ()),))
+    done = measurement.check_commit(blocked, admitted, tmp_path, setup)
+    assert (done.code, "caused by IC3602" in done.out) == (1, True), done.out
+
+
 def test_a_component_that_kserve_keeps_public_fails_unless_it_is_reverted(tmp_path):
     plain = build("kserve", ISTIO, "Knative")
     explained = edit(plain, explainer="e1")

@@ -26,8 +26,10 @@ from ingressctl.extensions.second_hop import envoy_hop
 from ingressctl.finding_codes import codes
 from ingressctl.plan.explain import mistaken_backends
 from ingressctl.plan.explain.checks.gateway_checks import SEPARATE_GATEWAY
+from ingressctl.plan.explain.model import Explanation
 from ingressctl.plan.explain.tracer import Tracer
 from ingressctl.plan.traffic import backend_owners, entry_points, main_url
+from ingressctl.plan.traffic.checks import step_policies
 from ingressctl.plan.traffic.entry_points import EntryPoint
 from ingressctl.sources.kserve.common import configuration
 
@@ -221,22 +223,30 @@ def _report(code: str, point: EntryPoint, tracer: Tracer, part: Ref | None = Non
         remedy=_suggest_fix(point.publisher, reader),
     )
     is_internal = any(word in gateway for word in _INTERNAL_WORDS)
-    # An old way is new harm if it defeats a label or credentials that the service gains.
+    request = point.request if point.is_anonymous else None
+    explanation = request and tracer.trace(request, request.entry)
+    # An old way is new harm if it defeats a label or credentials that the service gains, or if the
+    # NetworkPolicy that stopped its requests admits them.
     restrictions = {
+        "network": not _is_blocked(point, explanation, tracer),
         "visibility": _is_private(point.service, reader),
         "credentials": point.access is None and _is_protected(point.service, reader),
     }
     evaded = frozenset(name for name, is_evaded in restrictions.items() if is_evaded)
-    return replace(finding, failed_urls=evaded).lower_if(is_internal or _is_guarded(point, tracer))
+    is_guarded = not point.is_anonymous or bool(explanation and _is_guarded(explanation, tracer))
+    return replace(finding, failed_urls=evaded).lower_if(is_internal or is_guarded)
 
 
-def _is_guarded(point: EntryPoint, tracer: Tracer) -> bool:
+def _is_blocked(point: EntryPoint, explanation: Explanation | None, tracer: Tracer) -> bool:
+    """Return whether a NetworkPolicy stops the requests, or a graph that they pass."""
+    found = list(explanation.findings if explanation else ())
+    for graph in filter(None, map(tracer.tables.knative.original.get, point.graphs)):
+        found += step_policies.check_connections(graph, tracer)
+    return any(finding.code == codes.NETWORK_POLICY_BLOCKS for finding in found)
+
+
+def _is_guarded(explanation: Explanation, tracer: Tracer) -> bool:
     """Return whether anonymous clients are kept out. Only a trace finds the pods' own policies."""
-    if not point.is_anonymous:
-        return True
-    if point.request is None:
-        return False
-    explanation = tracer.trace(point.request, point.request.entry)
     splits = [leaf.branch.split for leaf in explanation.leaves if leaf.branch]
     reader = tracer.topology.reader
     if splits and all(mistaken_backends.judge(split, reader) == "certain" for split in splits):

@@ -184,6 +184,11 @@ class Desired:
         return {model.port for model in (self.stable, self.canary) if model}
 
     @property
+    def is_rolled_out(self):
+        """Whether the canary has become the stable revision, as it does at 100% in Knative mode."""
+        return bool(self.mode == "Knative" and self.canary and self.percent == 100)
+
+    @property
     def spec(self):
         return self._build_service()["spec"]
 

@@ -322,7 +322,8 @@ def _is_idle_tag(call, before, after):
     """The tag header selected no version before, so its refusal replaces a wrong answer."""
     old, new = before.repository.main, after.repository.main
     tag = dict(call.headers).get(TAG_HEADER)
-    is_version = old.canary and (old.mode == "Knative" or tag in ("stable", old.canary.name))
+    has_versions = old.canary and not old.is_rolled_out
+    is_version = has_versions and (old.mode == "Knative" or tag in ("stable", old.canary.name))
     return bool(tag and new.has_tags and not (old.has_tags and is_version))
 
 

@@ -197,7 +197,10 @@ def _edit_model(name):
     def edit(repository, random):
         step = steps.Step(name, random.randrange(420))
         version = f"v{random.randrange(2, 10**6)}"
-        return replace(repository, main=steps.EDITS[name](repository.main, step, version))
+        old, new = repository.main, steps.EDITS[name](repository.main, step, version)
+        if old.is_rolled_out and new.canary and new.canary != old.canary:
+            new = replace(new, stable=old.canary._replace(name=old.stable.name))
+        return replace(repository, main=new)
 
     return edit
 

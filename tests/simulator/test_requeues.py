@@ -5,10 +5,12 @@ from dataclasses import replace
 
 import pytest
 
-from ingressctl.api.refs import annotations_of, ref_of
+from ingressctl.api.refs import annotations_of, ref_of, version_of
 from ingressctl.cluster.controller.probes.gateway_probe import GatewayProber
 from ingressctl.core import waits
 from ingressctl.core.routing.alias_service import MOVED_AT
+from ingressctl.core.status import conditions
+from ingressctl.reconcile.writes import progress
 from tests import tiers
 from tests.simulator import crowded_namespace as crowd
 from tests.simulator import installations
@@ -44,6 +46,27 @@ def test_a_gateways_new_address_is_probed_for_a_service_that_reads_nothing_else_
         cluster.apply(crowd.build_gateway(installation, "public", addresses=addresses))
         cluster.settle()
     assert {probe.address for probe in probed} == {"10.9.9.1:80"}
+
+
+@pytest.mark.parametrize("installation", tiers.sample(crowd.INSTALLATIONS), ids=str)
+def test_the_status_that_ends_a_change_causes_no_reconcile(installation):
+    plain, split = crowd.build_service("plain", canary=[]), crowd.build_service("split")
+    (canary,) = split["spec"]["canary"]
+    shifted = crowd.build_service("split", canary=[{**canary, "trafficPercent": 30}])
+    with Cluster(installation) as cluster:
+        cluster.apply(*PREREQUISITES, split)
+        cluster.settle()
+        for manifest in (plain, shifted):
+            cluster.apply(manifest)
+            cluster.settle()
+            stored = cluster.get(manifest)
+            assert progress.is_served(stored)
+            assert cluster.reconciled[ref_of(stored)] < int(version_of(stored))
+
+        reverted = conditions.set_dependent(stored["status"], "IngressReady", "Unknown")
+        cluster.api.set_status(stored, reverted, "another")
+        cluster.settle()
+        assert progress.is_served(cluster.get(stored))
 
 
 def draw_pods(rng):

@@ -100,6 +100,8 @@ class ClusterCache:
         """Called for each object that appears after the initial sync."""
         self.handle_progress: Callable[[Ref], None] = lambda ref: enqueue(ref, Priority.CHANGE)
         """Enqueues an object for its own new status, or for a child's creation or new status."""
+        self.reporting: set[Ref] = set()
+        """The objects whose next status, which the controller is writing, needs no reconcile."""
         self.secret_users: Counter[Ref] = Counter()
         """The reference count of each Secret in use. The data of the others is not cached."""
 
@@ -370,10 +372,11 @@ class ClusterCache:
             self.handle_creation(after)
         is_status_update = serialization.is_status_update(before, after)
         if ref.group_kind in self._sources:
-            if is_status_update:
-                self.handle_progress(ref)
-            else:
+            if not is_status_update:
                 self._enqueue(ref, _classify_change(before, after))
+            elif ref not in self.reporting:
+                self.handle_progress(ref)
+            self.reporting.discard(ref)
         self._observer.handle_change(ref)
         dependents = {
             dependent for dependent in affected if isinstance(dependent, Ref) and dependent != ref

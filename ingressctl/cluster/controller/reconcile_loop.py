@@ -59,6 +59,7 @@ from ingressctl.reconcile.writes import (
     gateway_probes,
     planner,
     propagation,
+    readiness_reports,
     served_hosts,
     write_conflicts,
 )
@@ -375,12 +376,15 @@ class Controller:
     async def _execute(self, ref: Ref, obj: Raw, plan: planner.WritePlan) -> WriteResult:
         """Execute a plan. If a host may still be open afterwards, retry without a long backoff."""
         self._conflicts.observe_config(version_of(self.cache.store.get(self._config) or {}))
+        if readiness_reports.is_report(obj, plan):
+            self.cache.reporting.add(ref)
         is_written = False
         try:
             write_result = await self._writer.execute(plan, obj, bulk=self.queue.is_bulk(ref))
             is_written = not write_result.refused
             return write_result
         finally:
+            self.cache.reporting.discard(ref)
             if plan.revokes_access and not is_written:
                 self.queue.add_after(ref, CLOSING_RETRY_SECONDS)
 

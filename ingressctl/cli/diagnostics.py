@@ -2,6 +2,7 @@
 
 from collections.abc import Collection, Iterable, Iterator
 from contextlib import contextmanager
+from typing import TYPE_CHECKING
 
 import typer
 
@@ -9,15 +10,17 @@ from ingressctl.api.records import replace
 from ingressctl.api.refs import Ref
 from ingressctl.cli import exit_status, options
 from ingressctl.cli.exit_status import CommandError, Problem
-from ingressctl.cli.inputs.command_context import CommandContext
 from ingressctl.cli.output.console import Printer
 from ingressctl.core.kinds import CONFIG_MAP
 from ingressctl.core.results.outcome import Finding, Origin, ReconcileFailure
 from ingressctl.plan.checks import finding_report, ignored_settings, inputs, installed_crds
 from ingressctl.plan.manifests import loader
 from ingressctl.plan.routing import predicted_routes
-from ingressctl.plan.routing.effective_state import EffectiveState
-from ingressctl.plan.simulate.engine import Simulation
+
+if TYPE_CHECKING:
+    from ingressctl.cli.inputs.command_context import CommandContext
+    from ingressctl.plan.routing.effective_state import EffectiveState
+    from ingressctl.plan.simulate.engine import Simulation
 
 
 @contextmanager

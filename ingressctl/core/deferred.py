@@ -1,6 +1,8 @@
 """Refer to a module's functions now, and import the module when one of them is called.
 
-Importing takes most of a short command's CPU time, and its input rarely has more than one kind.
+Importing takes most of a short command's CPU time and of a controller's memory, and few inputs or
+clusters use every feature.
+
 Pair each deferred module with an import that mypy and import-linter check. A test compares the two:
 
     if TYPE_CHECKING:
@@ -10,11 +12,12 @@ Pair each deferred module with an import that mypy and import-linter check. A te
 """
 
 import pkgutil
+import threading
 from collections.abc import Callable
 from functools import cache
 
-_names: set[str] = set()
-_load = cache(pkgutil.resolve_name)
+_IMPORTING = threading.RLock()
+"""The controller and its webhooks run in two threads, whose imports could wait for each other."""
 
 
 class DeferredModule:
@@ -28,7 +31,6 @@ class DeferredModule:
         if function.startswith("_"):  # `inspect` and `copy` probe for such attributes
             raise AttributeError(function)
         name = f"{self._name}:{function}"
-        _names.add(name)
 
         def call(*args: object, **kwargs: object) -> object:
             return _load(name)(*args, **kwargs)
@@ -36,7 +38,8 @@ class DeferredModule:
         return call
 
 
-def load_all() -> None:
-    """Import every deferred function. A server does so at startup, so that no request waits."""
-    for name in sorted(_names):
-        _load(name)
+@cache
+def _load(name: str) -> Callable[..., object]:
+    with _IMPORTING:
+        function: Callable[..., object] = pkgutil.resolve_name(name)
+        return function

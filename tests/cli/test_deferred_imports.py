@@ -7,8 +7,6 @@ import sys
 from fnmatch import fnmatch
 from pathlib import Path
 
-from ingressctl.core import deferred
-from ingressctl.sources import registry
 from tests.cli.cli_runner import run
 
 ROOT = Path(__file__).parents[2]
@@ -32,6 +30,13 @@ UNUSED_BY_PREVIEW = (
     "sources.kserve.inferencegraph.reconcile",
     "sources.kserve.pods.mutator",
 )
+UNUSED_BY_CONTROLLER = (
+    "cli.inputs.repository.*",
+    "cryptography",
+    "google.protobuf",
+    "sources.*.canary_edits.*",
+    "sources.knative.revision.reconcile",
+)
 PROGRAM = """
 import json, sys
 from ingressctl.cli.main import main
@@ -43,11 +48,11 @@ finally:
 """
 
 
-def run_process(*words):
+def run_process(*words, code=0):
     """Return a command's output, and the modules that it and the source registry import."""
     command = [sys.executable, "-c", PROGRAM, *map(str, words)]
     done = subprocess.run(command, capture_output=True, text=True, timeout=60, check=False)
-    assert done.returncode == 0, done.stderr
+    assert done.returncode == code, done.stderr
     modules = json.loads(done.stderr.splitlines()[-1])
     return done.stdout, {name.removeprefix("ingressctl.") for name in modules}
 
@@ -63,12 +68,11 @@ def test_preview_skips_other_sources_adapters_and_formats():
     assert llm_modules <= {"names", "source"}
 
 
-def test_every_deferred_name_can_be_loaded():
-    """A server loads them all at startup."""
-    assert registry.SOURCES
-    deferred.load_all()
-    assert "ingressctl.sources.knative.revision.reconcile" in sys.modules
-    assert "ingressctl.sources.kserve.pods.mutator" in sys.modules
+def test_the_controller_skips_what_only_some_installations_use():
+    _, modules = run_process("run", "--write=routes,workloads", "--kubeconfig=missing", code=2)
+    assert "cluster.controller.manager" in modules
+    for pattern in UNUSED_BY_CONTROLLER:
+        assert not [name for name in modules if fnmatch(name, pattern)]
 
 
 def test_the_checkers_see_the_module_that_is_deferred():

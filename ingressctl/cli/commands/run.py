@@ -22,7 +22,6 @@ from ingressctl.cli.server_flags import (
 from ingressctl.cli.server_flags.controller_selection import DEFAULT_PROVIDERS as DEFAULT_PROVIDERS  # noqa: PLC0414 - re-export
 from ingressctl.cli.server_flags.run_options import ProcessFlags as ProcessFlags  # noqa: PLC0414 - re-export
 from ingressctl.cli.server_flags.run_options import ScopeFlags as ScopeFlags  # noqa: PLC0414 - re-export
-from ingressctl.core import deferred
 
 if TYPE_CHECKING:
     from ingressctl.cluster.controller.manager_config import ManagerConfig, RouteServer
@@ -209,7 +208,6 @@ def _run(
     from ingressctl.cluster.controller import manager
     from ingressctl.cluster.telemetry import health, logs
 
-    deferred.load_all()
     gc.freeze()  # imported modules live until exit
     gc.enable()  # a long-running process needs the collector
     output_format = "text" if process.dev else process.log_format

@@ -18,7 +18,6 @@ from ingressctl.cli.inputs import assumptions, command_context, manifest_files, 
 from ingressctl.cli.output import console, hints
 from ingressctl.cli.output.console import Printer
 from ingressctl.cli.server_flags import up_options
-from ingressctl.core import deferred
 from ingressctl.plan.routing import served_revisions
 from ingressctl.providers.envoy import config_dump
 from ingressctl.proxy.local import envoy
@@ -98,7 +97,6 @@ def command(
         base = options.BaselineFlags(against=against)
         input_flags, base = project_lookup.fill_baseline(input_flags, base)
         printer.hint_flags = hints.collect(input_flags, reconcile_flags, ENVOY, EMPTY_BASE)
-        deferred.load_all()
         loader = _Loader(input_flags, reconcile_flags, output_flags)
         run = UpRunner(
             UpOptions(

@@ -43,13 +43,12 @@ from ingressctl.cluster.telemetry.events import EventRecorder
 from ingressctl.cluster.telemetry.health import HealthServer
 from ingressctl.cluster.telemetry.metrics import Metrics
 from ingressctl.cluster.webhook.metrics import WebhookMetrics
-from ingressctl.cluster.webhook.service import AdmissionService
-from ingressctl.cluster.webhook.thread import AdmissionThread
 from ingressctl.core.kinds import CONFIG_MAP, SECRET, Resource
 from ingressctl.reconcile.resources import cache_filter, kinds, rbac
 
 if TYPE_CHECKING:
     from ingressctl.cluster.pki.rotation import CertificateRotator
+    from ingressctl.cluster.webhook.thread import AdmissionThread
 
 LOG = logging.getLogger("ingressctl.run")
 
@@ -263,9 +262,11 @@ class _Manager:
     def _create_admission(self, create_client: Callable[[], RestClient]) -> AdmissionThread | None:
         if self._config.webhook is None:
             return None
+        from ingressctl.cluster.webhook import service, thread  # noqa: PLC0415 - they load cryptography
+
         config = build_admission_config(self._config, self._config.webhook, self._namespace)
-        service = AdmissionService(config, WebhookMetrics(self._metrics.registry))
-        return AdmissionThread(service, create_client)
+        admission = service.AdmissionService(config, WebhookMetrics(self._metrics.registry))
+        return thread.AdmissionThread(admission, create_client)
 
     async def _resync_periodically(self) -> None:
         while True:

@@ -1,7 +1,7 @@
 """Configuration of one `ingressctl run` process, and the watches it implies."""
 
 from collections.abc import Callable, Iterable, Iterator, Mapping
-from typing import Protocol, runtime_checkable
+from typing import TYPE_CHECKING, Protocol, runtime_checkable
 
 import msgspec
 
@@ -12,7 +12,6 @@ from ingressctl.cluster.controller.leader_election import LeaseTiming
 from ingressctl.cluster.controller.reconcile_loop import ControllerOptions
 from ingressctl.cluster.controller.route_publisher import RouteSink
 from ingressctl.cluster.webhook.options import WebhookOptions
-from ingressctl.cluster.webhook.service import AdmissionConfig
 from ingressctl.core.kinds import (
     COLLECTOR,
     CONFIG_MAP,
@@ -31,6 +30,9 @@ from ingressctl.core.source.interface import Reconcile
 from ingressctl.reconcile.admission import registration
 from ingressctl.reconcile.resources import kinds, rbac
 from ingressctl.sources import registry
+
+if TYPE_CHECKING:
+    from ingressctl.cluster.webhook.service import AdmissionConfig
 
 
 class RouteServer(RouteSink, Protocol):
@@ -193,6 +195,8 @@ def build_admission_config(
 
     Its watches are among the controller's, so they need no further permissions.
     """
+    from ingressctl.cluster.webhook.service import AdmissionConfig  # noqa: PLC0415 - it loads cryptography
+
     sources = [source for kind, source in registry.BY_KIND.items() if kind in config.sources]
     cached = registration.list_cached_resources(sources, config.settings)
     homes = (config.settings.config_namespace, config.settings.knative_namespace)

@@ -37,7 +37,6 @@ from ingressctl.cluster.controller.writes.writer import (
     StaleWriteError,
     WriteResult,
 )
-from ingressctl.cluster.pki.self_signed import SelfSignedIssuer
 from ingressctl.cluster.rollouts import prometheus
 from ingressctl.cluster.rollouts.driver import RolloutDriver
 from ingressctl.cluster.rollouts.gate_comparer import GateComparer
@@ -222,6 +221,8 @@ class Controller:
         yield self._prober
         yield ServiceReporter(self.metrics.services, self.cache)
         if options.self_signed_secret:
+            from ingressctl.cluster.pki.self_signed import SelfSignedIssuer  # noqa: PLC0415 - it loads cryptography
+
             yield SelfSignedIssuer(
                 client,
                 options.self_signed_secret,

@@ -8,7 +8,6 @@ from ingressctl.cluster.cache.cluster_cache import ClusterCache
 from ingressctl.cluster.client.rest import RestClient
 from ingressctl.cluster.controller.probes.alias_prober import AliasProber
 from ingressctl.cluster.controller.probes.pod_prober import PodProber
-from ingressctl.cluster.controller.serving_runtime import ServingTasks
 from ingressctl.cluster.telemetry.events import EventRecorder
 from ingressctl.cluster.telemetry.metrics import Metrics
 from ingressctl.cluster.workqueue import Priority, WorkQueue
@@ -32,6 +31,8 @@ def create(
     aliases = cache.store.alias_probes = AliasProber(lambda ref: queue.add(ref, Priority.CHANGE))
     yield aliases
     if cache.settings.replaces_serving:
+        from ingressctl.cluster.controller.serving_runtime import ServingTasks  # noqa: PLC0415 - it loads protobuf
+
         yield ServingTasks(
             client,
             cache,

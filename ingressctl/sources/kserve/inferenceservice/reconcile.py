@@ -70,11 +70,6 @@ else:
     rollout_phase = DeferredModule("ingressctl.sources.kserve.rollouts.phase")
     served_specs = DeferredModule("ingressctl.sources.kserve.rollouts.served_specs")
 
-# Named here, so that a server loads them at startup.
-_reconcile_rollout = rollout_phase.reconcile
-_add_kserve_rollout = kserve_rollout_phase.reconcile
-_record_served_spec = served_specs.record
-
 
 def reconcile(obj: Raw, *, reader: Reader, now: datetime) -> Outcome:
     """Return the desired workloads, routes and status of an InferenceService."""
@@ -84,11 +79,11 @@ def reconcile(obj: Raw, *, reader: Reader, now: datetime) -> Outcome:
     else:
         outcome = _add_records(obj, _validate_and_build(obj, reader, now), reader)
     if settings.controller.drives_revisions and rollouts.has_plan_or_state(obj):
-        outcome = _add_kserve_rollout(obj, outcome, reader, now)
+        outcome = kserve_rollout_phase.reconcile(obj, outcome, reader, now)
     if not reader.snapshot.is_live:
         return outcome
     outcome = held_handover.release(obj, outcome, reader, now)
-    return _record_served_spec(held_canaries.strip(obj), outcome, reader)
+    return served_specs.record(held_canaries.strip(obj), outcome, reader)
 
 
 def build_alias(obj: Raw, *, reader: Reader, now: datetime) -> Outcome:
@@ -172,7 +167,7 @@ def _run_phases(scope: ServiceScope, now: datetime) -> Outcome:
     is_rolled_out = rollouts.has_plan_or_state(scope.service.raw) or _has_weights_to_size(scope)
     if scope.reader.settings.has_only_rollouts or not is_rolled_out:
         return build(scope)
-    return _reconcile_rollout(replace(scope, now=now), build)
+    return rollout_phase.reconcile(replace(scope, now=now), build)
 
 
 def _has_weights_to_size(scope: ServiceScope) -> bool:

@@ -30,8 +30,6 @@ else:
         "ingressctl.sources.kserve.checks.rollout_plans.rollout_results"
     )
 
-_review = plan_obstacles.review  # named here, so that the webhook loads it at startup
-
 
 def check(context: KServeContext) -> Iterator[Finding]:
     """Check each service that has a plan, or the state of one."""
@@ -65,4 +63,4 @@ def _check_stored_plan(service: InferenceService, context: KServeContext) -> Ite
 
 def check_write(obj: Raw, old: Raw | None, reader: Reader) -> Iterable[Finding]:
     """Return the webhook's warnings for a create or an update."""
-    return _review(obj, old, reader) if rollouts.has_plan_or_state(obj) else ()
+    return plan_obstacles.review(obj, old, reader) if rollouts.has_plan_or_state(obj) else ()

@@ -55,6 +55,8 @@ def describe(part: Raw, *metadata: Raw) -> dict[str, Any]:
 def _select_fields(part: Raw) -> Any:
     """Normalize a component, a pod or a container. Order and the defaults of Knative are lost."""
     fields = {key: value for key, value in part.items() if key not in _NOT_THE_MODEL}
+    if not fields:
+        return {}
     for key in ("containers", "initContainers"):
         fields[key] = [_select_fields(container) for container in list_items(part, key)]
     for key in ("workerSpec", "art"):
@@ -74,7 +76,7 @@ def drop_empty(value: Any) -> Any:
     KServe's webhook adds some empty fields to a manifest, and removes others.
     """
     if isinstance(value, Mapping):
-        return {key: kept for key, item in value.items() if (kept := drop_empty(item))}
+        return {key: kept for key, item in value.items() if item and (kept := drop_empty(item))}
     if isinstance(value, list | tuple):
         return [drop_empty(item) for item in value]
     return value

@@ -101,7 +101,7 @@ def _find_wrong_models(before, after):
     # If a plan that nothing runs already kept the canary idle, no new address is to blame.
     main = before.repository.main
     was_idle = not (_runs_plans(before.repository) or main.percent) and any(
-        _skips_canary(call, before) for call in main.list_own_calls()[:1]
+        _skips_canary(call, before) for call in before.responses
     )
     for call in () if was_idle else before.responses:
         is_new = not (_was_broken(call, before) or _skips_canary(call, before))

@@ -6,7 +6,7 @@ Bodies never leave Envoy.
 """
 
 from collections.abc import Iterable, Mapping
-from functools import lru_cache
+from functools import cache, lru_cache
 from http import HTTPStatus
 from types import MappingProxyType
 from typing import NamedTuple
@@ -86,10 +86,8 @@ class Request:
         encode = _encode_resumption if is_small else _encode_resumption.__wrapped__
         message = encode(metadata, tuple(headers.items()), reports_start=reports_start)
         if request_id:  # protobuf merges concatenated messages
-            response = ProcessingResponse()
-            mutation = response.request_headers.response.header_mutation
-            _add_headers(mutation, [(header_protocol.REQUEST_ID, request_id)])
-            message += response.SerializeToString()
+            before, after = _encode_around_id(len(request_id))
+            message += before + request_id.encode("latin-1") + after
         self.call.write(message)
 
     async def pass_response_event(self) -> None:
@@ -121,6 +119,16 @@ def _encode_resumption(
         mode = response.mode_override
         mode.response_header_mode = mode.response_trailer_mode = mode.SEND
     return bytes(response.SerializeToString())
+
+
+@cache
+def _encode_around_id(length: int) -> tuple[bytes, bytes]:
+    """Return what precedes and follows the value in a message that sets the request ID."""
+    response, placeholder = ProcessingResponse(), "\xff" * length
+    mutation = response.request_headers.response.header_mutation
+    _add_headers(mutation, [(header_protocol.REQUEST_ID, placeholder)])
+    before, _, after = response.SerializeToString().rpartition(placeholder.encode("latin-1"))
+    return before, after
 
 
 def _add_headers(mutation: HeaderMutation, headers: Iterable[tuple[str, str]]) -> None:

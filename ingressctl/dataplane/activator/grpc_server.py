@@ -52,6 +52,7 @@ class Call:
         "_connection",
         "_received",
         "_waiter",
+        "has_responded",
         "id",
         "metadata",
         "task",
@@ -67,6 +68,7 @@ class Call:
         self._waiter: asyncio.Future[None] | None = None
         self.window = connection.initial_window
         self.unacked = 0
+        self.has_responded = False
 
     async def read(self) -> bytes:
         """Wait for the next message."""
@@ -156,6 +158,7 @@ class _Connection(asyncio.Protocol):
             return
         call.window -= len(data)
         self._window -= len(data)
+        self._start_response(call)
         for start in range(0, len(data), _MAX_FRAME_BYTES):
             self._write(_DATA, 0, call.id, data[start : start + _MAX_FRAME_BYTES])
 
@@ -225,7 +228,6 @@ class _Connection(asyncio.Protocol):
         if stream <= self._last_stream or self._transport.is_closing():
             return
         self._last_stream = stream
-        self._write(_HEADERS, _END_HEADERS, stream, _RESPONSE_HEADERS)
         call = self._calls[stream] = Call(self, stream, metadata)
         call.task = self._loop.create_task(self._run(call))
 
@@ -241,14 +243,20 @@ class _Connection(asyncio.Protocol):
         if call.id in self._calls:  # Envoy usually resets the stream first
             self._finish(call, trailers)
 
+    def _start_response(self, call: Call) -> None:
+        """Send the headers with the first message, so that they alone do not wake Envoy."""
+        if not call.has_responded:
+            call.has_responded = True
+            self._write(_HEADERS, _END_HEADERS, call.id, _RESPONSE_HEADERS)
+
     def _finish(self, call: Call, trailers: bytes) -> None:
         del self._calls[call.id]
+        self._start_response(call)
         self._write(_HEADERS, _END_HEADERS | _END_STREAM, call.id, trailers)
 
     def _write(self, kind: int, flags: int, stream: int, payload: bytes) -> None:
         if not self._output:
-            # Two turns of the loop, so that the handlers of a batch of new calls run first.
-            self._loop.call_soon(self._loop.call_soon, self._flush)
+            self._loop.call_soon(self._flush)
         self._output += _FRAME_HEADER.pack(len(payload) << 8 | kind, flags, stream), payload
 
     def _flush(self) -> None:

@@ -684,6 +684,16 @@ BENCHMARKS = (
                 for model, label in COLD_MODELS.items()
                 for name in ("ingressctl", "knative")
             ),
+            *(
+                (f"{name}_{key}_ms", f"real node, {label}: {name}", "ms", "")
+                for key, label in (
+                    ("bare_total", "start of a bare pod"),
+                    ("added", "added to a bare pod's start"),
+                    ("loading_own", "spent in the activator and the autoscaler"),
+                )
+                for name in ("ingressctl", "knative")
+            ),
+            ("own_ratio", "the same: ingressctl / Knative", "", "<= 1"),
             ("loading_ratio", "cold start: ingressctl / Knative", "", COST_RATIO),
             ("probed_ratio", "the same with a periodic readiness probe", "", COST_RATIO),
             ("ingressctl_probed_probe_ms", "from listening to a periodic probe", "ms", "<= 50"),

@@ -6,7 +6,8 @@ It imports only the standard library, so that its start takes no CPU time from w
 import json
 import os
 import time
-from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+from http.server import BaseHTTPRequestHandler
+from socketserver import ThreadingTCPServer
 
 
 class Handler(BaseHTTPRequestHandler):
@@ -34,7 +35,7 @@ class Handler(BaseHTTPRequestHandler):
 
 if __name__ == "__main__":
     time.sleep(float(os.environ["LOAD_SECONDS"]))
-    ThreadingHTTPServer.request_queue_size = 128  # the load test opens its connections at once
-    server = ThreadingHTTPServer(("127.0.0.1", int(os.environ["PORT"])), Handler)
+    ThreadingTCPServer.request_queue_size = 128  # the load test opens its connections at once
+    server = ThreadingTCPServer(("", int(os.environ["PORT"])), Handler)
     Handler.listening_at = time.monotonic()
     server.serve_forever()

@@ -1,8 +1,8 @@
 """Record what a release stores: `python -m tests.stored.record FORMAT COMMIT`.
 
 The commit's own code writes everything. Its controller runs against the in-memory API server in
-Standard mode. If it has a simulator, `simulate.py` adds Knative mode, alone and beside KServe.
-Each file is a list of objects. To read one, run `xz -dc FILE | jq`.
+Standard mode. If it has a simulator, `simulate.py` adds Knative mode and aliases, alone and beside
+KServe. Each file is a list of objects. To read one, run `xz -dc FILE | jq`.
 """
 
 import asyncio

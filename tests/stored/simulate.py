@@ -1,8 +1,9 @@
-"""Print what a release's simulator holds in Knative mode: a service's states, and whole clusters.
+"""Print what a release's simulator holds: a Knative-mode service's states, and whole clusters.
 
 `record.py` runs this with that release on the path, so it uses only what every simulator has.
 """
 
+import copy
 import importlib
 import json
 import logging
@@ -64,6 +65,18 @@ def iter_states(cluster, setup, clusters):
             yield commit("stopped", 30, "v3", {}, {"serving.kserve.io/stop": "true"})
 
 
+def add_aliases(cluster, setup, clusters):
+    """Add a Standard-mode canary whose alias leads to the gateway, and then to its fallback."""
+    callers = importlib.import_module("tests.simulator.in_cluster_callers")
+    steps = importlib.import_module("tests.simulator.test_alias_fallback")
+    with cluster:
+        callers.start(cluster, callers.BEHIND_TRANSFORMER)
+        steps.apply(cluster, steps.build_service(is_named=setup == "beside"), seconds=120)
+        clusters[f"alias-{setup}"] = copy.deepcopy(list(cluster.api.objects.values()))
+        steps.apply(cluster, steps.POLICY, seconds=120)
+        clusters[f"alias-fallback-{setup}"] = list(cluster.api.objects.values())
+
+
 def main():
     logging.disable()
     clusters = {}
@@ -71,6 +84,10 @@ def main():
     if MINOR_VERSION >= 8:
         cluster = importlib.import_module("tests.simulator.kserve.rollouts").RolloutsCluster()
         states += iter_states(cluster, "beside", clusters)
+    if MINOR_VERSION >= 14:
+        add_aliases(Cluster(installations.ISTIO), "alone", clusters)
+        cluster = importlib.import_module("tests.simulator.kserve.cluster").KServeCluster("istio")
+        add_aliases(cluster, "beside", clusters)
     print(json.dumps({"states": states, **clusters}))
 
 

@@ -15,15 +15,18 @@ from ingressctl.api.kserve import model_records, rollout_migrations, rollouts
 from ingressctl.api.refs import annotations_of, ref_of
 from ingressctl.cluster.controller import last_valid_store
 from ingressctl.core.kinds import DEPLOYMENT
-from ingressctl.core.status import route_record
+from ingressctl.core.status import route_record, route_status
 from ingressctl.providers.envoy import last_valid
 from ingressctl.reconcile.guard.baseline import Baseline
 from ingressctl.reconcile.resources import rbac
 from ingressctl.sources.kserve.inferenceservice.status import saved_revisions
+from ingressctl.sources.kserve.rollouts import served_specs
 from tests import tiers
-from tests.simulator import installations
+from tests.simulator import in_cluster_callers, installations
 from tests.simulator.cluster import Cluster
+from tests.simulator.kserve.cluster import KServeCluster
 from tests.simulator.kserve.rollouts import RolloutsCluster
+from tests.simulator.manifests import SERVICE
 
 FOLDER = Path(__file__).parent / "formats"
 MOVED = {"model", "modelSuffix", "modelDigest", "suffixes", "digests", "accepted"}
@@ -87,6 +90,8 @@ def check_status(obj):
         assert_whole(compression.decompress(text), route_record.read(obj))
     if text := annotations.get(saved_revisions.ANNOTATION):
         assert_whole(compression.decompress(text), saved_revisions.read(obj["status"]))
+    if text := annotations.get(route_status.SERVED_ANNOTATION):
+        assert_whole(text, msgspec.json.decode(text, type=list[served_specs.ServedSpec]))
 
 
 def check_data(name, data):
@@ -105,7 +110,7 @@ def check_data(name, data):
 
 
 def test_each_format_has_a_fixture():
-    assert sorted(int(name[:2]) for name in list_files("*-standard.*")) == list(range(1, 16))
+    assert sorted(int(name[:2]) for name in list_files("*-standard.*")) == list(range(1, 17))
 
 
 @pytest.mark.parametrize("name", list_files("*"))
@@ -117,6 +122,8 @@ def test_every_record_opens_whole(name):
 
 
 def build_cluster(name):
+    if "-alias-" in name:
+        return KServeCluster("istio") if name.endswith("beside") else Cluster(installations.ISTIO)
     if name.endswith("beside"):
         return RolloutsCluster()
     if name.endswith("alone"):
@@ -141,7 +148,21 @@ def describe(objects):
     return found
 
 
-CLUSTERS = [name for name in list_files("*") if not name.endswith("states")]
+def restore(cluster, objects):
+    """Let the objects run without a controller."""
+    cluster.crash()
+    cluster.api.load(objects)
+    cluster.pods.sync_all()
+    cluster.run(30)
+
+
+def list_served_specs(cluster):
+    annotations = cluster.api.objects[SERVICE]["status"]["annotations"]
+    return {entry["spec"] for entry in json.loads(annotations[route_status.SERVED_ANNOTATION])}
+
+
+ALIASES = list_files("*-alias-*")
+CLUSTERS = [name for name in list_files("*") if not (name.endswith("states") or name in ALIASES)]
 
 
 @pytest.mark.parametrize("name", tiers.sample(CLUSTERS, 3))
@@ -149,13 +170,32 @@ def test_an_upgrade_restarts_no_pod_or_rollout(name):
     objects = [obj for obj in load(name) if obj["kind"] != "Pod"]
     before = describe(objects)
     with build_cluster(name) as cluster:
-        cluster.crash()
-        cluster.api.load(objects)
-        cluster.pods.sync_all()
-        cluster.run(30)
+        restore(cluster, objects)
         cluster.start()
         cluster.run(120)
         after = describe(cluster.api.objects.values())
+    assert {ref: after.get(ref) for ref in before} == before
+
+
+@pytest.mark.parametrize("name", ALIASES)
+def test_an_upgrade_keeps_each_alias_answering_and_restarts_no_predictor(name):
+    objects = [obj for obj in load(name) if obj["kind"] != "Pod"]
+    is_fallback, host = "fallback" in name, in_cluster_callers.PLAIN.format_host("m")
+    before = describe(objects)
+    if is_fallback and name.endswith("alone"):  # 0.14 had moved it back to the predictor's Service
+        before = {ref: found for ref, found in before.items() if ref.name != "m-transformer"}
+    with build_cluster(name) as cluster:
+        restore(cluster, objects)
+        in_cluster_callers.require_answers(cluster, host)
+        hosts, served = cluster.network.list_loaded_hosts(), list_served_specs(cluster)
+        cluster.start()
+        cluster.run(180)
+        after = describe(cluster.api.objects.values())
+        shares = in_cluster_callers.measure(cluster, host)
+        assert set(cluster.network.list_loaded_hosts()) <= set(hosts)
+        assert len(served) > 1
+        assert list_served_specs(cluster) >= served
+    assert shares == ({"v1": 100} if is_fallback else {"v1": 80, "v2": 20})
     assert {ref: after.get(ref) for ref in before} == before
 
 

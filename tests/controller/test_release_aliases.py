@@ -1,7 +1,11 @@
 """`release-rollouts --only-aliases` waits until each alias has left its gateway."""
 
+import json
+import shlex
+
 import pytest
 
+from ingressctl.api.formats.merge_patch import apply_merge_patch
 from ingressctl.api.refs import annotations_of, owner_of
 from ingressctl.cluster.rollouts import release_aliases
 from ingressctl.core.routing.alias_service import MOVED_AT, RELEASED
@@ -74,8 +78,20 @@ async def test_an_alias_that_the_controller_no_longer_knows_keeps_the_gateway(
 ):
     put_alias(cluster.server, target, is_owned=False, labels=backups.LABELS)
     done = await cluster.run("release-rollouts", "--only-aliases")
-    assert (done.code, "delete it" in done.err) == (code, bool(code))
+    assert (done.code, "kubectl patch" in done.err) == (code, bool(code))
     assert not is_marked(cluster.server)
+
+
+async def test_the_printed_patch_gives_a_restored_alias_back_to_the_controller(cluster):
+    put_alias(cluster.server, GATEWAY, is_owned=False, labels=backups.LABELS)
+    done = await cluster.run("release-rollouts", "--only-aliases")
+    command = next(line for line in done.err.splitlines() if "kubectl" in line)
+    *words, patch = shlex.split(command[command.index("kubectl") :])
+    assert words == ["kubectl", "patch", "service", "iris-incluster", "-n", "team-a", "-p"]
+    alias = cluster.server.get("Service", "iris-incluster")
+    cluster.server.put(apply_merge_patch(alias, json.loads(patch)), manager="kubectl-patch")
+    await cluster.run("release-rollouts", "--only-aliases")
+    assert is_marked(cluster.server)
 
 
 @pytest.mark.parametrize("plural", ["services", "inferenceservices"])

@@ -5,8 +5,10 @@ each alias asks for it, and is removed once the controller is gone.
 """
 
 import asyncio
+import json
 import time
 from collections.abc import Collection
+from typing import Literal
 
 from ingressctl.api import backups
 from ingressctl.api.formats.mappings import get_text
@@ -14,7 +16,16 @@ from ingressctl.api.formats.selectors import Selector
 from ingressctl.api.kserve import inferenceservices
 from ingressctl.api.kserve.derived_names import ALIAS_SUFFIX, APP_PREFIX
 from ingressctl.api.records import Record
-from ingressctl.api.refs import Raw, Ref, annotations_of, controller_of, is_alias, labels_of, ref_of
+from ingressctl.api.refs import (
+    Owner,
+    Raw,
+    Ref,
+    annotations_of,
+    controller_of,
+    is_alias,
+    labels_of,
+    ref_of,
+)
 from ingressctl.cluster.client.api_errors import FORBIDDEN, ApiStatusError
 from ingressctl.cluster.client.rest import RestClient
 from ingressctl.cluster.rollouts.release_hook import Release
@@ -32,14 +43,15 @@ _UNMOVED = (
 )
 _ORPHANED = (
     "a restore has dropped its owner and its field managers, so the controller cannot move it; "
-    "delete it, and the controller creates it again"
+    "give it back to its service with: kubectl patch service {name} -n {namespace} -p '{patch}'"
 )
 
 
 class _Alias(Record):
     obj: Raw
-    problem: str
-    """Why its callers may still use the gateway, or ""."""
+    owner: Owner
+    state: Literal["Moved", "Unmoved", "Orphaned"]
+    """Whether its callers have left the gateway. The controller does not move an orphan."""
 
 
 async def release_all(
@@ -50,11 +62,11 @@ async def release_all(
     while True:
         aliases = await _list_aliases(client, namespaces, selector)
         # The uninstall must fail then, so the other aliases keep their split.
-        if orphans := [alias for alias in aliases if alias.problem == _ORPHANED]:
+        if orphans := [alias for alias in aliases if alias.state == "Orphaned"]:
             return list(map(_to_release, orphans))
         for alias in aliases:
             await _mark(client, alias, "true")
-        if not any(alias.problem for alias in aliases) or time.monotonic() >= deadline:
+        if all(alias.state == "Moved" for alias in aliases) or time.monotonic() >= deadline:
             return list(map(_to_release, aliases))
         await asyncio.sleep(POLL_SECONDS)
 
@@ -83,7 +95,11 @@ async def unmark_all(
 
 
 def _to_release(alias: _Alias) -> Release:
-    return Release(ref_of(alias.obj), alias.problem, bool(alias.problem))
+    ref = ref_of(alias.obj)
+    if alias.state != "Orphaned":
+        return Release(ref) if alias.state == "Moved" else Release(ref, _UNMOVED, True)
+    patch = json.dumps({"metadata": {"ownerReferences": [alias.owner.reference()]}})
+    return Release(ref, _ORPHANED.format(name=ref.name, namespace=ref.namespace, patch=patch), True)
 
 
 async def _list_aliases(
@@ -103,9 +119,9 @@ async def _list_aliases(
         has_arrived = service.object_name("predictor") in (target.name, app)
         if is_own(alias, service.owner):
             has_moved = has_arrived and MOVED_AT not in annotations_of(alias)
-            aliases.append(_Alias(alias, "" if has_moved else _UNMOVED))
+            aliases.append(_Alias(alias, service.owner, "Moved" if has_moved else "Unmoved"))
         elif backups.get_restore_name(alias) and not (controller_of(alias) or has_arrived):
-            aliases.append(_Alias(alias, _ORPHANED))
+            aliases.append(_Alias(alias, service.owner, "Orphaned"))
     return aliases
 
 

@@ -6,6 +6,7 @@ import shutil
 import pytest
 
 from ingressctl.api.annotations.keys import SPLIT_IN_CLUSTER
+from ingressctl.api.formats.mappings import select_keys
 from ingressctl.api.kserve import held_canaries, inferencegraphs
 from ingressctl.api.kserve.inferenceservices import TAG_ANNOTATION
 from ingressctl.api.refs import Ref, annotations_of, ref_of
@@ -133,6 +134,21 @@ def test_an_uninstall_leaves_the_alias_at_the_predictor_whatever_the_shares(clus
     assert alias["spec"]["externalName"] == f"m-predictor.{NAMESPACE}.svc.cluster.local"
     assert alias_service.MOVED_AT not in annotations_of(alias)
     assert ROUTE not in cluster.api.objects
+
+
+def test_an_alias_that_gets_its_owner_back_by_hand_leaves_the_gateway_without_a_failure(cluster):
+    cluster.deploy(service(), service("v1", "v2", 30))
+    cluster.crash()
+    alias = cluster.api.objects[ALIAS]
+    cluster.api.remove(ALIAS)
+    metadata = select_keys(alias["metadata"], "name", "namespace", "labels", "ownerReferences")
+    cluster.api.put({**alias, "metadata": metadata}, manager="velero-server")
+    cluster.start()
+    cluster.mark_released()
+    for _ in range(75):
+        cluster.run(2)
+        assert "failed" not in measure(cluster, "")
+    assert cluster.api.objects[ALIAS]["spec"]["externalName"].startswith("m-predictor.")
 
 
 @pytest.mark.parametrize("kind", [inferencegraphs.KIND, DEPLOYMENT])

@@ -5,6 +5,7 @@ All other arguments only fill a message, and can be reworded freely.
 
 from typing import Literal, cast
 
+from ingressctl.api.refs import Ref
 from ingressctl.core.results.outcome import Finding
 from ingressctl.finding_codes import codes
 
@@ -38,8 +39,10 @@ CLUSTER_WARNING = Fact[str]("text", codes.CLUSTER_WARNS)
 DENIED_HOST = Fact[str]("host", codes.HOST_NOT_ALLOWED)
 EARLIER_DEFINITION = Fact[str]("earlier", codes.DUPLICATE_OBJECT)
 FAILING_STEP_URL = Fact[str]("url", codes.STEP_URL_FAILS)
+IS_BACKEND_ABSENT = Fact[bool]("is_absent", codes.BACKEND_NOT_IN_INPUT)
 IS_RUNTIME_MISSING = Fact[bool]("is_runtime_missing", codes.NO_USABLE_RUNTIME)
-MISSING_BACKEND = Fact[str]("backend", codes.BACKEND_NOT_IN_INPUT)
+MISSING_BACKEND = Fact[Ref]("service", codes.BACKEND_NOT_IN_INPUT)
+"""The Service that is missing, or that lacks the port. Other kinds of backends have none."""
 UNCOVERED_HOSTS = Fact[tuple[str, ...]]("uncovered", codes.HOST_WITHOUT_CERTIFICATE)
 UNUSED_SUPPRESSION = Fact[str]("written", codes.UNUSED_SUPPRESSION)
 WRITE_REJECTION = Fact[str]("text", codes.WRITE_REJECTED)

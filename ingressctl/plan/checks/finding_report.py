@@ -28,7 +28,6 @@ RETIRED_CODES = frozenset({"IC7217"})
 LEVELS: tuple[Level, ...] = ("info", "warning", "error")
 
 _COMPONENT_SUFFIX = re.compile(r"-(?:predictor|transformer)$")
-_MISSING_SERVICE = re.compile(r"(Service \S+) (?:is not in the input|does not exist)")
 
 PROVIDER_FAILURE_CODES = frozenset({codes.PROVIDER_TEMPLATE_FAILED, codes.ROUTE_EXCEEDS_LIMIT})
 """Finding codes that mean the provider failed to generate an owner's objects."""
@@ -218,6 +217,8 @@ class Comparison(Record):
     introduced: tuple[Finding, ...]
     fixed: tuple[Finding, ...]
     unchanged: tuple[Finding, ...]
+    rejections: tuple[Finding, ...] = ()
+    """Why admission rejects inputs, according to the prediction of the change."""
 
 
 def compare(before: Iterable[Finding], after: Iterable[Finding]) -> Comparison:
@@ -246,6 +247,6 @@ def _get_identity(finding: Finding) -> Finding:
         finding = finding.with_args(urls="")
     elif backend := finding_facts.BLOCKED_BACKEND.read(finding):
         finding = finding.with_args(backend=_COMPONENT_SUFFIX.sub("", backend))
-    elif service := _MISSING_SERVICE.match(finding_facts.MISSING_BACKEND.read(finding) or ""):
-        finding = replace(finding.with_args(backend=service[1], status=""), refs=finding.refs[:1])
+    elif finding_facts.IS_BACKEND_ABSENT.read(finding):
+        finding = replace(finding.with_args(backend="", status=""), refs=finding.refs[:1])
     return replace(finding.with_args(remedy=""), origin=None, failed_urls=frozenset())

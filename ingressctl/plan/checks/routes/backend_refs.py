@@ -5,7 +5,7 @@ from collections.abc import Iterator
 from ingressctl.core.kinds import GRPC_ROUTE, HTTP_ROUTE
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.source.checks import CheckContext
-from ingressctl.finding_codes import codes
+from ingressctl.plan.checks import missing_services
 
 
 def check(context: CheckContext) -> Iterator[Finding]:
@@ -23,6 +23,4 @@ def check(context: CheckContext) -> Iterator[Finding]:
     for rule in (rule for host in table.hosts for rule in host.rules):
         for item in rule.refused:
             if item.is_bad_reference or rule.source.group_kind == GRPC_ROUTE:
-                yield Finding.of(
-                    codes.BACKEND_NOT_IN_INPUT, rule.source, backend=item.reason, status=item.status
-                )
+                yield missing_services.report_invalid(item, rule.source)

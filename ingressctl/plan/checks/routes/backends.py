@@ -86,7 +86,7 @@ def _check_services(context: CheckContext) -> Iterator[Finding]:
             is_gateway_api = source.group_kind == HTTP_ROUTE
             status = NO_BACKEND if is_gateway_api else missing_services.UNAVAILABLE_STATUS
             refs = (source, context.get_owner(source))
-            yield Finding.of(codes.BACKEND_NOT_IN_INPUT, *refs, backend=text, status=status)
+            yield missing_services.report(Service(*target[2:]), text, status, *refs, is_absent=True)
 
 
 def _check_ports(context: CheckContext) -> Iterator[Finding]:

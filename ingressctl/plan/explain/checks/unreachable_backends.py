@@ -18,8 +18,7 @@ from ingressctl.plan.simulate import openshift_ai
 def check_refusal(edge: Edge, route: Ref) -> Iterator[Finding]:
     """Report a backend for which the gateway responds itself. The table reports missing subsets."""
     if edge.refusal and not edge.split.subset:
-        reason, status = edge.refusal.reason, edge.refusal.status
-        yield Finding.of(codes.BACKEND_NOT_IN_INPUT, route, backend=reason, status=status)
+        yield missing_services.report_invalid(edge.refusal, route)
 
 
 def report_loop(edge: Edge, rule: TableRule) -> Finding:
@@ -33,8 +32,9 @@ def report_loop(edge: Edge, rule: TableRule) -> Finding:
 def check_presence(split: WeightedBackend, route: Ref, reader: Reader) -> Iterator[Finding]:
     """Report a final backend whose Service or port is missing."""
     if problem := describe_missing(split, reader):
-        status = missing_services.UNAVAILABLE_STATUS
-        yield Finding.of(codes.BACKEND_NOT_IN_INPUT, route, backend=problem, status=status)
+        target, status = split.target, missing_services.UNAVAILABLE_STATUS
+        is_absent = isinstance(target, Service) and not reader.exists(target.ref)
+        yield missing_services.report(target, problem, status, route, is_absent=is_absent)
 
 
 def describe_missing(split: WeightedBackend, reader: Reader) -> str:

@@ -3,7 +3,6 @@
 The requests carry whatever credentials a policy asks for, so that authentication is no failure.
 """
 
-import re
 from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
 from datetime import UTC, datetime
 from functools import cache, partial
@@ -54,7 +53,6 @@ _SYMPTOMS = {
     codes.BACKEND_NOT_IN_INPUT: symptoms.TRACED & symptoms.SERVER_ERROR,
 }
 """The findings of a trace, each with the causes that are reported in its place."""
-_QUALIFIED_NAME = re.compile(r"[\w-]+/[\w-]+")
 
 _PATH_CHECKS = (
     mesh_checks.check,
@@ -151,7 +149,7 @@ def _check_graphs(graphs: list[Ref], tracer: Tracer, context: CheckContext) -> I
     for graph in filter(None, map(context.snapshot.get, graphs)):
         yield from graph_steps.check(graph, tracer)
         yield from dict.fromkeys(step_policies.check_graph(graph, tracer))
-        yield from step_policies.check_connections(graph, tracer)
+        yield from dict.fromkeys(step_policies.check_connections(graph, tracer))
 
 
 def _list_knative_sources(subjects: Collection[Ref], context: CheckContext) -> list[Raw]:
@@ -226,5 +224,6 @@ def _check_urls(
 
 def _names_other_backend(cause: Finding, symptom: Finding) -> bool:
     """Return whether both report a missing backend of a route, but not the same one."""
-    texts = [finding_facts.MISSING_BACKEND.read(item) or "" for item in (cause, symptom)]
-    return len({name for text in texts for name in _QUALIFIED_NAME.findall(text)[:1]}) > 1
+    if cause.code != symptom.code:
+        return False
+    return finding_facts.MISSING_BACKEND.read(cause) != finding_facts.MISSING_BACKEND.read(symptom)

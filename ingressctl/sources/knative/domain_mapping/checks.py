@@ -3,7 +3,7 @@
 from collections.abc import Iterator
 
 from ingressctl.api.refs import Raw, Ref, group_of, ref_of
-from ingressctl.core.kinds import KNATIVE_SERVICE
+from ingressctl.core.kinds import KNATIVE_SERVICE, SERVICE
 from ingressctl.core.missing_objects import presence
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.routing import knative_hosts
@@ -39,4 +39,4 @@ def check_target(obj: Raw, reader: Reader) -> Iterator[Finding]:
         backend = f"{target} is not in the input"
         yield Finding.of(
             codes.BACKEND_NOT_IN_INPUT, ref, path="spec.ref", backend=backend, status=404
-        )
+        ).with_args(service=Ref(*SERVICE, target.namespace, target.name))

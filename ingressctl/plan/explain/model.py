@@ -110,6 +110,7 @@ class CallTrace(Record):
 
     call: Call
     attempt: Attempt | None
+    findings: tuple[Finding, ...] = ()
 
 
 class Explanation(Record):

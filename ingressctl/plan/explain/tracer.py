@@ -141,18 +141,17 @@ class Tracer:
             for call, path in ((own, hop.path),) if own else steps:
                 request = component_calls.build_request(call, path, self.topology, hop.headers)
                 requests.setdefault(call, request)
-        return tuple(
-            CallTrace(call, self.trace_call(call, item)) for call, item in requests.items()
-        )
+        return tuple(self.trace_call(call, item) for call, item in requests.items())
 
-    def trace_call(self, call: component_calls.Call, request: Request) -> Attempt | None:
-        """Trace the request of one call. Return None if nothing in the input answers its host."""
+    def trace_call(self, call: component_calls.Call, request: Request) -> CallTrace:
+        """Trace the request of one call. It has no attempt if nothing answers its host."""
         is_mesh = request.entry == gateway_topology.MESH
         no_routes = Table(cluster_dns.PROVIDER, ()) if is_mesh and not call.may_use_mesh else None
         step = self._walker.walk(request, no_routes)
         if isinstance(step.answer, NoRoute) and (is_mesh or not request.entry):
-            return None
-        return _Trace(self, is_call=True).describe(step)
+            return CallTrace(call, None)
+        trace = _Trace(self, is_call=True)
+        return CallTrace(call, trace.describe(step), tuple(trace.findings))
 
 
 class _Trace:

@@ -4,7 +4,7 @@ The router makes a new request for each step, with only those of the client's he
 configured to forward. A client with a valid token can therefore be denied at every step.
 """
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from contextlib import suppress
 from urllib.parse import urlsplit
 
@@ -16,11 +16,12 @@ from ingressctl.api.refs import Raw, Ref, labels_of
 from ingressctl.core.kinds import INFERENCE_GRAPH, NETWORK_POLICY
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.routing.policy_index import Pods
+from ingressctl.core.snapshot import Reader
 from ingressctl.core.table import Request
 from ingressctl.finding_codes import codes
 from ingressctl.plan.explain import graph_resolver
 from ingressctl.plan.explain.checks import authorization, outages
-from ingressctl.plan.explain.model import iter_leaves
+from ingressctl.plan.explain.model import Leaf, iter_leaves
 from ingressctl.plan.explain.tracer import Tracer
 from ingressctl.plan.routing import component_calls, connection_ends, pod_templates
 from ingressctl.plan.routing.gateway_topology import MESH
@@ -87,11 +88,7 @@ def check_graph(obj: Raw, tracer: Tracer) -> Iterator[Finding]:
 
 
 def check_connections(obj: Raw, tracer: Tracer) -> Iterator[Finding]:
-    """Report the NetworkPolicies that keep a graph's router from the pods of a step.
-
-    A call that passes a gateway has that gateway as its client, like any other request. Its finding
-    names the graph as failing, so that an old policy does not cover a new graph.
-    """
+    """Report the NetworkPolicies that keep a graph's router from the pods of a step."""
     reader = tracer.tables.reader
     graph = _resolve(obj, tracer) if reader.has_any(NETWORK_POLICY) else None
     if graph is None or graph.stopped:
@@ -104,20 +101,30 @@ def check_connections(obj: Raw, tracer: Tracer) -> Iterator[Finding]:
     has_sidecar = mesh.has_sidecar(obj, reader)
     for url in graph_resolver.list_urls(graph.spec):
         call, request = _build_call(graph.ref, url, tracer, may_use_mesh=has_sidecar)
-        attempt = tracer.trace_call(call, request) if request.entry == MESH else None
-        leaves = [leaf for leaf in iter_leaves(attempt) if leaf.share] if attempt else []
-        if request.entry and (attempt is None or any(leaf.attempts[1:] for leaf in leaves)):
-            for finding in tracer.trace(request, request.entry).findings:
-                if finding.code == codes.NETWORK_POLICY_BLOCKS:
-                    yield replace(finding, failed_urls=frozenset({str(graph.ref)}))
-        for leaf in leaves:
-            if not (leaf.branch and leaf.service) or leaf.attempts[1:]:
-                continue
-            service = leaf.service.ref
-            servers = connection_ends.list_servers(service, leaf.branch.split.port, reader)
-            outage = outages.check_servers(router, servers, service, reader)
-            if outage and outage.is_certain:
-                yield outage.finding
+        traced = tracer.trace_call(call, request) if request.entry else None
+        if traced is None or traced.attempt is None:
+            continue
+        for leaf in (leaf for leaf in iter_leaves(traced.attempt) if leaf.share):
+            if request.entry == MESH and not leaf.attempts[1:]:
+                yield from _check_direct_connection(router, leaf, reader)
+            else:
+                yield from _report_blocked_gateway(graph.ref, traced.findings)
+
+
+def _check_direct_connection(
+    router: connection_ends.Client, leaf: Leaf, reader: Reader
+) -> Iterator[Finding]:
+    if leaf.branch and leaf.service:
+        servers = connection_ends.list_servers(leaf.service.ref, leaf.branch.split.port, reader)
+        outage = outages.check_servers(router, servers, leaf.service.ref, reader)
+        if outage and outage.is_certain:
+            yield outage.finding
+
+
+def _report_blocked_gateway(graph: Ref, found: Iterable[Finding]) -> Iterator[Finding]:
+    """Name the graph as failing, so that an old policy against a gateway covers no new graph."""
+    blocks = (finding for finding in found if finding.code == codes.NETWORK_POLICY_BLOCKS)
+    return (replace(finding, failed_urls=frozenset({str(graph)})) for finding in blocks)
 
 
 def _resolve(obj: Raw, tracer: Tracer) -> graph_resolver.ResolvedGraph | None:

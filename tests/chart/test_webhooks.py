@@ -40,6 +40,13 @@ def test_only_an_edit_under_a_plan_needs_a_replica(values, old, patch, needs_rep
     assert bool(list_required(render(*values), "inferenceservices", obj, old)) == needs_replica
 
 
+@pytest.mark.parametrize("resource", ["inferenceservices", "inferencegraphs"])
+def test_the_rollouts_release_validates_objects_without_a_plan(resource):
+    (webhook,) = list_called(render(*ROLLOUTS), resource, PLAIN, None)
+    path = webhook["clientConfig"]["service"]["path"]
+    assert (path, webhook["failurePolicy"]) == ("/validate", "Ignore")
+
+
 def test_labels_count_if_they_select_the_services():
     obj = apply_merge_patch(PLANNED, {"metadata": {"labels": {"team": "b"}}})
     assert list_required(render(*BESIDE, "--set=selector=team"), "inferenceservices", obj, PLANNED)

@@ -123,7 +123,8 @@ def list_refusals(obj, old, settings):
     if settings.controller.drives_revisions and has_plan:
         refusals += decisions.review_rollout(obj, old, reader).errors
     if settings.has_only_rollouts:
-        return refusals
+        is_sent = obj["apiVersion"].startswith("serving.kserve.io/")
+        return refusals + (decisions.review_visibility(obj, old, reader).errors if is_sent else ())
     if obj["kind"] == "ConfigMap":
         return decisions.review_config_map(obj, old, reader).errors
     return refusals + decisions.review_object(obj, old, reader).errors

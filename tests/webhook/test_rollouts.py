@@ -5,7 +5,9 @@ import json
 import pytest
 
 from ingressctl.api.formats import selectors
+from ingressctl.api.formats.merge_patch import apply_merge_patch
 from ingressctl.api.kserve import inferenceservices, rollout_holds, rollouts
+from ingressctl.api.kserve.inferenceservices import MODE_ANNOTATION
 from ingressctl.api.kserve.pins import rollout_pins, route_pins
 from ingressctl.api.kserve.rollouts import Observed, Pin
 from ingressctl.api.records import replace
@@ -14,6 +16,7 @@ from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.reconcile import pipeline
 from ingressctl.reconcile.admission import decisions
 from tests.apiserver import builders, replica
+from tests.unit.plan.checks import objects
 from tests.webhook.harness import running_webhooks
 from tests.webhook.rollout_objects import (
     FIRST,
@@ -149,6 +152,15 @@ async def test_the_server_answers_at_the_paths_of_the_chart(server, kubeconfig):
         assert get_hold(stored) == (0, STAMP)
         response = await webhooks.review("/validate-rollouts", build_manifest(plan=""), old)
         assert "IC7215" in response["status"]["message"]
+
+        typo = {"metadata": {"labels": {"networking.knative.dev/visiblity": "cluster-local"}}}
+        for obj in (
+            build_manifest(plan=""),
+            objects.graph(annotations={MODE_ANNOTATION: "Knative"}),
+        ):
+            assert (await webhooks.review("/validate", obj))["allowed"]
+            response = await webhooks.review("/validate", apply_merge_patch(obj, typo), obj)
+            assert "IC1110" in response["status"]["message"]
 
         metadata = {"name": "m-predictor", "annotations": {route_pins.ANNOTATION: FIRST}}
         route = {"apiVersion": "serving.knative.dev/v1", "kind": "Route", "metadata": metadata}

@@ -127,3 +127,33 @@ def test_denial_names_the_key_once_and_does_not_call_the_object_public():
 def test_kserve_label_in_knative_mode_is_honored_with_a_warning():
     (warning,) = review(add(OBJECTS["knative"], "metadata.labels", KSERVE, LOCAL)).warnings
     assert "ingressctl honors it" in resources._format_finding(warning)
+
+
+def review_beside_kserves_routes(obj, old=None, **settings):
+    settings = Settings(write=frozenset({"rollouts"}), beside_kserve=True, **settings)
+    reader = Reader(Snapshot.of([builders.config()]), settings, providers={})
+    return decisions.review_visibility(obj, old, reader)
+
+
+@pytest.mark.parametrize(
+    ("name", "right", "path", "key", "value"),
+    [
+        ("standard", KSERVE, "metadata.labels", "networking.kserve.io/visiblity", LOCAL),
+        ("standard", KSERVE, "metadata.labels", KSERVE, "ClusterLocal"),
+        ("standard", KSERVE, "metadata.labels", KNATIVE, LOCAL),
+        ("standard", KSERVE, "metadata.annotations", KSERVE, LOCAL),
+        ("knative", KNATIVE, "metadata.labels", KSERVE, LOCAL),
+    ],
+)
+def test_the_rollouts_release_denies_a_new_label_that_kserve_ignores(name, right, path, key, value):
+    review, valid = review_beside_kserves_routes, OBJECTS[name]
+    mistaken = add(valid, path, key, value)
+    (error,) = review(mistaken).errors
+    assert review(mistaken, valid).errors == (error,)
+
+    edited = add(mistaken, "spec.predictor", "minReplicas", 2)
+    for obj, old in ((edited, mistaken), (mistaken, edited)):
+        assert (review(obj, old).errors, review(obj, old).existing) == ((), (error,))
+    for repaired in (valid, add(mistaken, "metadata.labels", right, LOCAL)):
+        assert review(repaired, mistaken) == decisions.Decision()
+    assert review(mistaken, compat=Compat.parse("kserve")).warnings == (error,)

@@ -180,7 +180,7 @@ def _check_each(
             comparison = results.fold_assumptions(comparison, printer)
         found = results.list_acceptable(comparison, flags)
         has_token = found and is_change and results.offers_token(found, flags)
-        has_token = has_token and not refusals.is_refused(context, found)
+        has_token = has_token and not refusals.is_refused(context, found, comparison.rejections)
         facts = list(acceptance.describe_change(context, found)) if has_token else []
         yield Report(context.environment, comparison, _should_compare(context), is_change), facts
     for name in unchanged:
@@ -298,13 +298,16 @@ def _check(
         before += _list_unbuilt_typos(context)
         comparison = finding_report.compare((*context.base_findings, *before), after)
         comparison = standing_findings.introduce_blocking(comparison, context.overlay, preview)
+        rejections = preview.rejections
     else:
-        after = _check_overlay(context, installed, _predict(context.overlay, context))
+        predicted = _predict(context.overlay, context)
+        after, rejections = _check_overlay(context, installed, predicted), predicted.rejections
         after += unchecked.find(context, context.overlay.snapshot, None, exit_flags)
         comparison = finding_report.compare(context.base_findings, after)
     groups = (comparison.introduced, comparison.fixed, comparison.unchanged)
     qualified = (assumed_provider.qualify(group, context, is_minor=True) for group in groups)
-    return _apply_suppressions(Comparison(*qualified), context, exit_flags)
+    kept = _apply_suppressions(Comparison(*qualified), context, exit_flags)
+    return replace(kept, rejections=rejections)
 
 
 def _list_unbuilt_typos(context: CommandContext) -> tuple[Finding, ...]:

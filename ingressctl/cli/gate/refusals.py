@@ -6,13 +6,14 @@ the repository.
 
 from collections.abc import Iterator, Sequence
 
+from ingressctl.api.records import replace
 from ingressctl.cli.gate import assumed_mode
 from ingressctl.cli.inputs.command_context import CommandContext
 from ingressctl.core import findings
 from ingressctl.core.results.outcome import Finding
+from ingressctl.core.snapshot import Reader
 from ingressctl.finding_codes import codes
 from ingressctl.plan.checks import inputs
-from ingressctl.plan.simulate import dry_run
 from ingressctl.reconcile.admission import decisions
 from ingressctl.reconcile.resources import cache_filter
 from ingressctl.sources import registry
@@ -21,7 +22,9 @@ _WEBHOOK_CODES = {codes.KNATIVE_HOST_UNPROTECTED: codes.PROTECTION_BYPASSED_BY_K
 """The errors that the webhook reports with another code than `check`."""
 
 
-def is_refused(context: CommandContext, introduced: Sequence[Finding]) -> bool:
+def is_refused(
+    context: CommandContext, introduced: Sequence[Finding], rejections: Sequence[Finding]
+) -> bool:
     """Return whether one of the findings is also the reason for which a write is denied."""
     errors = {item.code for item in introduced if findings.get_level(item) == "error"}
     if codes.EDIT_REFUSED in errors:
@@ -29,18 +32,21 @@ def is_refused(context: CommandContext, introduced: Sequence[Finding]) -> bool:
     errors |= {_WEBHOOK_CODES[code] for code in errors if code in _WEBHOOK_CODES}
     return bool(errors) and any(
         item.code in errors and not assumed_mode.is_admitted_in_other_mode(item, context)
-        for item in _iter_denials(context)
+        for item in _iter_denials(context, rejections)
     )
 
 
-def _iter_denials(context: CommandContext) -> Iterator[Finding]:
+def _iter_denials(context: CommandContext, rejections: Sequence[Finding]) -> Iterator[Finding]:
     """Yield the refusals of the changed objects, by their schemas and by every webhook."""
     overlaid, settings = context.overlay, context.settings
     changed = {item.ref: item for item in overlaid.inputs if item.obj != item.before}
-    rejections = dry_run.admit(overlaid, settings).rejections
     yield from (finding for finding in rejections if finding.refs[0] in changed)
     found = inputs.check_objects((item.obj for item in changed.values()), settings)
     yield from (finding for finding in found if finding.code == codes.INVALID_ROUTE)
+    if release := replace(settings, lacks_aliases=False).of_alias_writer:
+        reader = Reader(overlaid.snapshot, release, providers={})
+        for item in (item for ref, item in changed.items() if ref.group_kind in registry.ADMISSION):
+            yield from decisions.review_visibility(item.obj, item.before, reader).errors
     if not settings.controller.routes.reads_extensions:  # ingressctl's other webhooks are absent
         return
     reader = context.read(overlaid.snapshot)

@@ -24,6 +24,7 @@ from ingressctl.core.source.interface import Source
 from ingressctl.reconcile.admission import admission_review, decisions, field_typos, registration
 from ingressctl.reconcile.guard import gateway_hosts
 from ingressctl.reconcile.resources import cache_filter
+from ingressctl.sources import registry
 
 MAX_LISTED_FINDINGS = 10
 
@@ -48,6 +49,8 @@ class ResourceWebhooks:
         self._providers = providers
         self._namespaces = namespaces
         self._config = cache_filter.get_config_map_ref(cache.settings)
+        if cache.settings.has_only_rollouts:  # it reconciles no graph, but validates their labels
+            sources = registry.SOURCES
         self._admitted = registration.list_admitted_kinds(sources)
         self._reconciled = {source.resource.identity for source in sources}
 
@@ -71,6 +74,8 @@ class ResourceWebhooks:
         if self._cache.misconfigured and not self._is_serving(obj):
             warning = f"not validated, because {self._config} is invalid; run ingressctl check"
             return AdmissionResponse(warnings=(warning,))
+        if self._cache.settings.has_only_rollouts:
+            return _to_response(decisions.review_visibility(obj, old, self._read_cache()))
         reader = await self._read_references(request)
         typos = field_typos.find_new(obj, old, reader.settings)
         if typos and request.is_strict:

@@ -41,6 +41,8 @@ from ingressctl.sources import registry
 
 _INDEX = re.compile(r"\[\d+\]")
 
+_LABEL_CODES = (codes.UNRECOGNIZED_VISIBILITY_LABEL, codes.VISIBILITY_LABEL_FOR_OTHER_MODE)
+
 _Identity = tuple[str, str, bytes]
 
 
@@ -109,6 +111,19 @@ def review_object(
     return _add_harms(
         Decision((), existing, warnings, risks), result.stored, old, reader, is_deployer
     )
+
+
+def review_visibility(obj: Raw, old: Raw | None, reader: Reader) -> Decision:
+    """Validate only the visibility labels, as KServe reads them. It writes the routes."""
+    if admission_review.check_limits(obj) or (old and admission_review.check_limits(old)):
+        return Decision()
+    kserve = Reader(reader.snapshot, reader.settings.with_setup("kserve"), providers={})
+    mistakes = [item for item in visibility.find_mistakes(obj, kserve) if item.code in _LABEL_CODES]
+    denied = tuple(mistake for mistake in mistakes if visibility.is_denied(mistake, reader))
+    stored = visibility.find_mistakes(old, kserve) if old and denied else ()
+    known = Counter(_identify(mistake, old or {}) for mistake in stored)
+    existing = tuple(_select_existing(denied, obj, known))
+    return Decision(_exclude(denied, existing), existing, _exclude(mistakes, denied))
 
 
 def find_harms(obj: Raw, old: Raw, reader: Reader) -> tuple[Harm, ...]:

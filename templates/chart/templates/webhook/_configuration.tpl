@@ -46,8 +46,8 @@ that the chart never sets.
 {{/*
 The webhooks at `path` for the kinds that the sources admit. Those for KServe's kinds are optional,
 because the controller validates each object too, and one failed call would stop a deployer's whole
-sync. Beside KServe, its kinds are only validated. Where ingressctl replaces it, an edit under a
-rollout plan needs the webhook.
+sync. Beside KServe, its kinds are only validated, and if KServe keeps its routes, only their
+visibility labels. Where ingressctl replaces it, an edit under a rollout plan needs the webhook.
 */}}
 {{- define "ingressctl.webhook.resources" -}}
 {{- $registry := include "ingressctl.webhook.registry" . | fromYaml -}}
@@ -58,6 +58,9 @@ rollout plan needs the webhook.
 {{- if or (empty .root.Values.namespaces) .root.Values.clusterScopedReads -}}
 {{- $entries = append $entries (dict "name" "cluster" "rules" $registry.cluster "optional" true) -}}
 {{- end -}}
+{{- else if eq .path "/validate" -}}
+{{- $rule := dict "apiGroups" (list "serving.kserve.io") "apiVersions" (list "v1beta1" "v1alpha1") "resources" (list "inferenceservices" "inferencegraphs") "operations" (list "CREATE" "UPDATE") -}}
+{{- $entries = append $entries (dict "name" "visibility" "rules" (list $rule) "optional" true) -}}
 {{- end -}}
 {{- if .root.Values.knativeServing.enabled -}}
 {{- $entries = append $entries (dict "name" "knative-serving" "rules" $registry.serving "skipsOwnWrites" true) -}}

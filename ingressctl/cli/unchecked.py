@@ -14,7 +14,7 @@ from ingressctl.cli.inputs.command_context import CommandContext
 from ingressctl.cli.inputs.loaded_manifests import LoadedManifests
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Snapshot
-from ingressctl.finding_codes import codes
+from ingressctl.finding_codes import codes, symptoms
 from ingressctl.plan.checks import finding_report, installed_crds
 from ingressctl.plan.coverage import gaps, moved_calls, objects, unrendered
 from ingressctl.plan.coverage.gaps import Gap
@@ -37,7 +37,6 @@ _FOLLOWED_SETTINGS = {
     "--providers": "provider",
 }
 """The edits of a controller that are evaluated if the two sides differ in this setting."""
-_FAILED_CALLS = (codes.WRONG_PREDICTOR_HOST, codes.ALIAS_NOT_CREATED, codes.STEP_URL_FAILS)
 
 
 def find(
@@ -133,7 +132,7 @@ def _iter_moved_calls(
     known: Sequence[Finding],
 ) -> Iterator[Gap]:
     """Yield the callers that move to an unknown host, except in a revert or a reported failure."""
-    skipped = {item.refs[0] for item in known if item.code in _FAILED_CALLS}
+    skipped = {item.refs[0] for item in known if item.code in symptoms.FAILED_CALL}
     skipped |= context.settings.reverted
     before, after = context.read(context.overlay.base), context.read(result)
     for change in _iter_changes(context):

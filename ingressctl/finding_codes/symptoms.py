@@ -119,3 +119,6 @@ TRACED = frozenset(
     }
 )
 """The causes whose effect a trace shows. Such a warning is harm only if a request fails."""
+
+FAILED_CALL = {codes.WRONG_PREDICTOR_HOST, codes.ALIAS_NOT_CREATED, codes.STEP_URL_FAILS}
+"""A transformer, an explainer or a graph calls a host that leads to no model."""

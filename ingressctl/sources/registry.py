@@ -77,6 +77,7 @@ forward_model_host = kserve.forward_model_host
 SERVING_KINDS = frozenset(source.resource.identity for source in SERVING)
 UNSUPPORTED = tuple(item for source in SOURCES for item in source.checks.unsupported)
 CHECKS = tuple(dict.fromkeys(check for source in SOURCES for check in source.checks.of_simulation))
+CALL_CHECKS = tuple(check for source in SOURCES for check in source.checks.of_calls)
 
 
 def find_source(obj: Raw) -> Source | None:

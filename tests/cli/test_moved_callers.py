@@ -106,13 +106,36 @@ def test_a_host_that_the_cluster_lacks_fails(api, tmp_path, host, is_missing):
     assert "[IC1701]" not in result.out
 
 
-def test_a_stored_caller_of_a_missing_host_fails_a_check_of_the_cluster(api, tmp_path):
+def store_caller(api, host):
     load(api)
     (stored,) = (
         obj
         for obj in api.manifests
         if (obj["kind"], obj["metadata"]["name"]) == ("InferenceService", "churn-xgb")
     )
-    stored["spec"]["transformer"] = calling("churn-xgb-incluster.demo")["spec"]["transformer"]
+    stored["spec"]["transformer"] = calling(host)["spec"]["transformer"]
+
+
+def test_a_stored_caller_of_a_missing_host_fails_a_check_of_the_cluster(api, tmp_path):
+    store_caller(api, "churn-xgb-incluster.demo")
     result = run("check", "--against", "cluster", "--kubeconfig", api.kubeconfig(tmp_path / "c"))
     assert (result.code, "error [IC3609]" in result.out) == (1, True), result.out
+
+
+@pytest.mark.parametrize(
+    ("host", "is_wrong"),
+    [
+        ("churn-xgb-incluster.demo", True),
+        ("churn-xgb-predictr.default", True),
+        ("churn-xgb-predictor.default", False),
+    ],
+)
+def test_wait_and_the_status_report_a_missing_host(api, tmp_path, host, is_wrong):
+    store_caller(api, host)
+    flags = ("-n", "default", "--kubeconfig", api.kubeconfig(tmp_path / "c"))
+    message = f"--predictor_host {host} names a Service that does not exist"
+    waited = run("wait", "isvc/churn-xgb", "--timeout=0s", *flags)
+    status = run("canary", "churn-xgb", "status", *flags)
+    for text in (waited.err, status.out):
+        assert (message in " ".join(text.split())) == is_wrong, text
+    assert not is_wrong or (waited.code, "will not become ready" in waited.err) == (3, True)

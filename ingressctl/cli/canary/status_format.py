@@ -13,7 +13,7 @@ from ingressctl.api.records import replace
 from ingressctl.cli.canary import comparison_status, validation
 from ingressctl.cli.canary.metrics import Observation
 from ingressctl.cli.output import describe_format, layout, split_table
-from ingressctl.core import control_annotations
+from ingressctl.core import control_annotations, findings
 from ingressctl.plan.describe import rollout_state, tag_routes, traffic_splits
 from ingressctl.plan.describe.inspector import Description
 from ingressctl.plan.describe.traffic_splits import Share, TrafficSplit
@@ -126,6 +126,7 @@ def _format_notes(description: Description, observation: Observation | None) -> 
 
 def _explain_split(description: Description) -> Iterator[str]:
     """Yield the reasons why the weights in the spec do not apply."""
+    yield from map(findings.format_with_help, description.list_failed_calls())
     unsupported = list(validation.explain_unsupported_weights(description.findings))
     yield from unsupported or description.bypasses
     for name in validation.find_broken_canaries(description.obj, description.findings):

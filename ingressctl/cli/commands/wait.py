@@ -67,9 +67,9 @@ def command(
     Each new reason that lasts for a second is printed with the elapsed time. The wait ends early
     on a failure that needs your action: an admission rejection, a missing CRD, an invalid
     ConfigMap, a name or host conflict, a model or revision that fails at startup, an exceeded
-    progress deadline, or a bypassed canary. Without a name, it waits in the cluster for each
-    service and graph that the files have. With a name or without a cluster, files are checked only
-    once.
+    progress deadline, a wrong predictor host, or a bypassed canary. Without a name, it waits in
+    the cluster for each service and graph that the files have. With a name or without a cluster,
+    files are checked only once.
 
     An InferenceService or a Knative Service must also serve its latest spec with the desired
     weights, and a rollback is a terminal failure. Under a rollout plan, those are the weights of

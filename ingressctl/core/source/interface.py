@@ -181,6 +181,8 @@ class Checks(Record, kw_only=True):
 
     of_simulation: tuple[Check, ...] = ()
     """Checks of a simulation. A check that several sources list runs once."""
+    of_calls: tuple[Check, ...] = ()
+    """Those that report the call of a missing host, for which they need a cluster's full lists."""
     of_manifest: Callable[[Raw], Iterable[Finding]] | None = None
     """Checks one object as it was written."""
     unsupported: tuple[Resource, ...] = ()

@@ -105,12 +105,14 @@ def check_objects(
 ) -> tuple[Finding, ...]:
     """Return the check findings for `refs` and the objects generated from them."""
     # Only `check` fails on a cluster whose gateways are not installed yet.
-    known = settings.listed
-    settings = replace(settings, listed=frozenset())
-    context = build_context(simulation, base=base, settings=settings)
+    context = build_context(simulation, base=base, settings=replace(settings, listed=frozenset()))
+    found = [*_run_checks(context), *gateways.check_any_exists(settings.listed, context)]
+    if settings.listed:
+        listed = build_context(simulation, base=base, settings=settings)
+        found += (finding for check in source_registry.CALL_CHECKS for finding in check(listed))
     findings = (
         finding
-        for finding in (*_run_checks(context), *gateways.check_any_exists(known, context))
+        for finding in found
         if any(ref in refs or context.owners.get(ref) in refs for ref in finding.refs)
     )
     return tuple(sorted(dict.fromkeys(findings), key=get_sort_key))

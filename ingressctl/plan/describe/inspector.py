@@ -38,7 +38,7 @@ from ingressctl.core.source import cluster_local
 from ingressctl.core.status import route_record, route_status
 from ingressctl.core.table import Table, host_matches
 from ingressctl.extensions.serving.resources import DOMAIN_MAPPING, KSERVICE
-from ingressctl.finding_codes import codes
+from ingressctl.finding_codes import codes, symptoms
 from ingressctl.plan.checks import runner, unreadable
 from ingressctl.plan.describe import (
     installation_outages,
@@ -170,6 +170,11 @@ class Description(Record):
             if is_error and finding.code in _SPEC_ERRORS and self._is_certain(finding):
                 return RootCause.from_finding(finding, self.ref)
         return None
+
+    def list_failed_calls(self) -> list[Finding]:
+        """Return the object's calls of a wrong host. It is Ready, although its requests fail."""
+        own = (item for item in self.findings if item.refs[:1] == (self.ref,))
+        return [item for item in own if item.code in symptoms.FAILED_CALL and not item.is_minor]
 
     def find_failed_workload(self) -> RootCause | None:
         """Return the failure of a canary, an update or an explainer, which Ready ignores."""

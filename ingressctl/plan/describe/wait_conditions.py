@@ -2,8 +2,8 @@
 
 A failure is terminal if it needs the user to act: an admission rejection, a missing CRD, an invalid
 ConfigMap, a name or host conflict, a model or revision that fails at startup, an exceeded progress
-deadline, or a share that no caller can reach without an edit. A missing image, node, runtime or
-gateway is not terminal, nor is a conflicting object that is being deleted.
+deadline, a call of a wrong host, or a share that no caller can reach without an edit. A missing
+image, node, runtime or gateway is not terminal, nor is a conflicting object that is being deleted.
 """
 
 import re
@@ -184,6 +184,7 @@ def evaluate(description: Description, expected: WaitCondition, settings: Settin
     if expected.traffic:
         return (
             _find_ignored_setting(description, "spec.canary")
+            or _find_failed_call(description)
             or _find_unused_plan(description, expected)
             or _evaluate_rollout(description, expected, settings)
         )
@@ -218,6 +219,12 @@ def _find_ignored_setting(description: Description, path: str) -> WaitStatus | N
         if is_gap and finding.path == path:
             cause = RootCause.from_finding(finding, description.ref)
             return WaitStatus.failed(cause)
+    return None
+
+
+def _find_failed_call(description: Description) -> WaitStatus | None:
+    for finding in description.list_failed_calls():
+        return WaitStatus.failed(RootCause.from_finding(finding, description.ref))
     return None
 
 

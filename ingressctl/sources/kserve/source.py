@@ -283,6 +283,7 @@ INFERENCE_SERVICE = Source(
     checks=Checks(
         unsupported=replacement.KSERVE_ONLY,
         of_simulation=(runner.check, replacement.check),
+        of_calls=(runner.check_calls,),
         of_manifest=deployment_modes.check_spelling,
     ),
     commands=Commands(

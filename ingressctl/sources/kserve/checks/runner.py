@@ -80,3 +80,8 @@ def check(context: CheckContext) -> Iterator[Finding]:
     """Run every KServe check."""
     extended = extend_context(context)
     return (finding for run in _CHECKS for finding in run(extended))
+
+
+def check_calls(context: CheckContext) -> Iterator[Finding]:
+    """Run only the check of the hosts that components call."""
+    return predictor_hosts.check(extend_context(context))

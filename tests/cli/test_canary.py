@@ -366,3 +366,20 @@ def test_promote_leaves_a_manifest_alone_if_its_model_was_rolled_back(path):
     path.write_text(text)
     done = canary(path, "promote")
     assert (done.code, path.read_text(), "skip: REASON" in done.err) == (2, text, True)
+
+
+@pytest.mark.parametrize("flags", [ISTIO, ("--setup", "kserve")])
+def test_promote_does_not_copy_a_model_that_the_predictor_already_has(path, flags):
+    path.write_text(STANDARD.replace("gs://iris/1", "gs://iris/2"))
+    done = canary(path, "promote blue", *flags)
+    assert (done.code, "gives the canary 0%" in done.err) == (0, True), done.err
+    assert "copies the model" not in done.err
+    assert canary(path, "promote blue", *flags).code == 0
+    assert path.read_text() == PROMOTED
+
+
+@pytest.mark.parametrize("setup", ["beside", "ingressctl"])
+def test_promote_needs_no_handover_once_the_predictor_has_the_model(path, setup):
+    path.write_text(STANDARD.replace("gs://iris/1", "gs://iris/2"))
+    assert "warning" not in canary(path, "promote blue", *ISTIO, "--setup", setup).err
+    assert path.read_text() == PROMOTED

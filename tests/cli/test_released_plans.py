@@ -117,6 +117,12 @@ def test_a_controller_that_is_down_keeps_its_pins(tmp_path):
     assert (RELEASED in result.err, "IC7206" in result.out) == (False, True)
 
 
+@pytest.mark.parametrize("flags", [ROLLOUTS, WITH_ROUTES])
+def test_no_controller_runs_that_would_ignore_plans_for_lack_of_knative(tmp_path, flags):
+    result = run("run", *flags, "--no-knative", f"--kubeconfig={tmp_path / 'missing'}")
+    assert (result.code, "--write rollouts conflicts with --no-knative" in result.err) == (2, True)
+
+
 def test_check_of_the_cluster_prints_the_patch_that_ends_a_hold(api, tmp_path):
     api.groups += ("serving.knative.dev",)
     api.manifests += [*record_outage("rejected").objects, *install(ROLLOUTS)]

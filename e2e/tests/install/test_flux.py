@@ -21,6 +21,7 @@ from e2e.deployed_model import (
     build_service,
 )
 from e2e.mesh import scenarios
+from e2e.terminal import Terminal
 
 PARTS = (beds.CRDS, beds.CONTROLLERS)
 FLUX = "flux-system"
@@ -86,6 +87,17 @@ def sync(models, *objects, verdict=APPLIED):
     poll.until(verdict, lambda: models.read_verdict() == verdict, seconds=300, interval=1)
 
 
+def fetch_with_https(shell, host):
+    """Return the model's response, trusting only the certificate that the release has made."""
+    address = manifests.LOAD_BALANCER
+    shell.run(f"""
+        kubectl get secret -n {charts.NAMESPACE} ingressctl-self-signed \\
+            -o=jsonpath='{{.data.tls\\.crt}}' | base64 -d > gateway.crt
+    """)
+    command = f"curl -fsS --cacert gateway.crt --connect-to ::{address}: https://{host}/"
+    return json.loads(shell.run(command))
+
+
 def test_a_canary_a_refusal_a_revert_and_an_upgrade(bed, models, project):
     old = build_marker("old")
     bed.kubectl("create", "namespace", TEAM)
@@ -94,6 +106,9 @@ def test_a_canary_a_refusal_a_revert_and_an_upgrade(bed, models, project):
     # Flux can mistake a new object, which has no status yet, for a healthy one.
     bed.kubectl("wait", "isvc/iris", "-n", TEAM, "--for=condition=Ready", "--timeout=2m")
     deployed_model.wait_for_versions(TEAM, "v1")
+    shell = Terminal(bed)
+    assert fetch_with_https(shell, f"iris-{TEAM}.example.com")["version"] == "v1"
+    assert shell.check() == []
     sync(models, build_canary(50), old)
     deployed_model.wait_for_versions(TEAM, "v1", "v2")
 

@@ -9,7 +9,8 @@ GRAPH_SETTING_HAS_NO_EFFECT = define(
     "{text}",
     "{remedy}",
 )
-"""Cause: An InferenceGraph has a node or field that is valid, but that its router never uses.
+"""Cause: An InferenceGraph has a node or field that is valid, but that its router never uses. Or
+the running controller ignores an annotation, which then takes effect at an upgrade or a take-over.
 
 Example: No step refers to the node `audit`.
 

@@ -278,7 +278,8 @@ WORKLOAD_SETTING_HAS_NO_EFFECT = define(
 )
 """Cause: A setting for the model's pods or autoscaler is accepted, but has no effect in this
 deployment mode, or ingressctl does not implement it. Knative's autoscaling annotations in Standard
-mode get the level `info`, except `min-scale` and `max-scale`.
+mode get the level `info`, except `min-scale` and `max-scale`. Or the running controller ignores a
+setting, which then takes effect at an upgrade or a take-over.
 
 Example: Standard mode cannot scale to zero.
 

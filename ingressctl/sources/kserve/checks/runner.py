@@ -16,6 +16,7 @@ from ingressctl.sources.kserve.checks.exposure import (
 )
 from ingressctl.sources.kserve.checks.platform import (
     configuration,
+    dormant_settings,
     gateway_settings,
     handover,
     installation,
@@ -43,6 +44,7 @@ from ingressctl.sources.kserve.checks.workloads import (
 _CHECKS = (
     configuration.check,
     installation.check,
+    dormant_settings.check,
     handover.check,
     handover.check_reset_settings,
     names.check,

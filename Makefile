@@ -117,7 +117,7 @@ soak-crashes: $(STAMP)
 # The longest parts come first, so that the last ones end at about the same time.
 RELEASE_GROUPS = e2e-upgrade e2e-kserve-history e2e-kserve-history-next e2e-callers e2e-node-upgrade \
     e2e-node e2e-history test-slow e2e-node-restore e2e-node-production e2e-kserve-rollouts e2e-chart \
-    e2e-kserve-upgrade e2e-history-envoy-gateway e2e-kserve e2e-kserve-callers e2e-mesh e2e-pins \
+    e2e-kserve-upgrade e2e-kserve-to-next e2e-history-envoy-gateway e2e-kserve e2e-kserve-callers e2e-mesh e2e-pins \
     e2e-kserve-standard e2e-deployers e2e-kserve-kourier e2e-controller e2e-oldest e2e-conformance
 RELEASE_SAMPLES = release-pairs release-verdicts release-histories release-fuzz release-chaos
 JOBS = 3

@@ -82,6 +82,14 @@ class Callers:
         self._domain = f"{namespace}.example.org"
         self._traffic: dict[str, Traffic] = {}
 
+    def copy_to(self, namespace: str, names: tuple[str, ...]) -> Callers:
+        """Return further services in the same cluster."""
+        return Callers(
+            *(self._bed, self._pods, self._shell, namespace, names),
+            is_beside_kserve=self._is_beside_kserve,
+            local_service=self._local_service,
+        )
+
     @contextlib.asynccontextmanager
     async def serve(self) -> AsyncIterator[None]:
         """Deploy the stable versions, and send requests to each public host. None may fail."""
@@ -104,6 +112,11 @@ class Callers:
             for kind in ("domainmappings", "inferencegraphs", "isvc"):
                 self._bed.kubectl("delete", kind, "--all", "-n", self._namespace)
         assert [item for traffic in self._traffic.values() for item in traffic.failures][:10] == []
+
+    def forget_failures(self) -> None:
+        """Excuse the requests that have failed so far."""
+        for traffic in self._traffic.values():
+            traffic.failures.clear()
 
     async def run(self, command: str) -> str:
         """Run a command for each service, which it names as $name."""
@@ -203,28 +216,58 @@ class Callers:
         compare = f"""compare --gateway {address}:80 --status-only -d '{{"instances": [1]}}'"""
         await asyncio.to_thread(self._shell.run, command.format(compare))
 
-    async def check_fallback(self) -> None:
-        """A NetworkPolicy that stops the gateway takes the canary's share, but fails no request."""
+    async def add_policy(self) -> None:
+        """Add a NetworkPolicy that does not admit the gateway, and let DNS caches expire."""
         spec = {"podSelector": {}, "ingress": [{"from": [{"podSelector": {}}]}]}
         policy = self._frame("networking.k8s.io/v1", "NetworkPolicy", "own", spec)
         await asyncio.to_thread(manifests.apply, self._bed, [policy])
+        await asyncio.sleep(waits.DNS_SECONDS)
+
+    async def wait_for_fallback(self) -> None:
+        """Wait until each alias and its callers have left the gateway. Only v1 answers then."""
 
         def have_followed() -> bool:
-            return alias_service.MOVED_AT not in json.dumps(self._get("services"))
+            aliases = [self._get("service", f"{name}-incluster") for name in self._names]
+            targets = (alias["spec"]["externalName"] for alias in aliases)
+            is_direct = all(f".{self._namespace}." in target for target in targets)
+            is_recent = alias_service.MOVED_AT in json.dumps(aliases)
+            return is_direct and not is_recent and self._have_moved()
 
-        await asyncio.sleep(waits.DNS_SECONDS)
         await asyncio.to_thread(client.wait_until, "the end of the aliases' moves", have_followed)
         await self.check_share(0)
+
+    async def check_fallback(self) -> None:
+        """A NetworkPolicy that stops the gateway takes the canary's share, but fails no request."""
+        await self.add_policy()
+        await self.wait_for_fallback()
         script = f"curl -fsS http://m-incluster.{self._namespace}{PATH} -d '{{}}'"
         call = (self._namespace, "client", "sh", "-c", script)
         assert json.loads(await asyncio.to_thread(self._pods.execute, *call))["version"] == "v1"
 
     async def check_privacy(self) -> None:
         """No public gateway serves an alias."""
-        for name in self._names:
-            for suffix in ("", ".svc.cluster.local"):
-                host = f"{name}-incluster.{self._namespace}{suffix}"
-                assert await asyncio.to_thread(stub.fetch_status, LOAD_BALANCER, host) == 404
+        for host in self._list_alias_hosts():
+            assert await asyncio.to_thread(stub.fetch_status, LOAD_BALANCER, host) == 404
+
+    @contextlib.asynccontextmanager
+    async def watch_closed_hosts(self) -> AsyncIterator[None]:
+        """Keep calling the aliases and the private service at the public gateway. All get 404."""
+        private = (f"{name}-{self._namespace}.example.com" for name in ("m", "m-predictor"))
+        hosts, has_ended = (*self._list_alias_hosts(), *private), asyncio.Event()
+
+        async def watch() -> None:
+            while not has_ended.is_set():
+                for host in hosts:
+                    status = await asyncio.to_thread(stub.fetch_status, LOAD_BALANCER, host)
+                    assert status == 404, host
+                await asyncio.sleep(0.5)
+
+        watching = asyncio.create_task(watch())
+        try:
+            yield
+        finally:
+            has_ended.set()
+            await watching
 
     def list_caller_pods(self) -> list[str]:
         """Return the pods of the transformer and the router that are not terminating."""
@@ -241,6 +284,10 @@ class Callers:
             "m": [f"g-{self._namespace}.example.com", self._domain],
         }
         return [host for name in self._names for host in by_service[name]]
+
+    def _list_alias_hosts(self) -> list[str]:
+        names = (f"{name}-incluster.{self._namespace}" for name in self._names)
+        return [name + suffix for name in names for suffix in ("", ".svc.cluster.local")]
 
     def _have_moved(self) -> bool:
         is_terminating = "deletionTimestamp" in json.dumps(self._get("pods"))

@@ -132,7 +132,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        group: [e2e-deployers, e2e-kserve, e2e-kserve-callers, e2e-kserve-history, e2e-kserve-history-next, e2e-kserve-kourier, e2e-kserve-rollouts, e2e-kserve-standard, e2e-kserve-upgrade]
+        group: [e2e-deployers, e2e-kserve, e2e-kserve-callers, e2e-kserve-history, e2e-kserve-history-next, e2e-kserve-kourier, e2e-kserve-rollouts, e2e-kserve-standard, e2e-kserve-to-next, e2e-kserve-upgrade]
     container:
       image: python:3.14-bookworm
       options: --privileged --init

@@ -30,7 +30,13 @@ _NET_ISTIO_MANIFESTS = tuple(
 )
 """The harness has its own Gateways, and net-istio's webhook is not needed to serve routes."""
 _FILES = ("manager", "router", "kserve.yaml", _NET_ISTIO, *_NET_ISTIO_MANIFESTS)
+NEXT_FILES = tuple(f"next/{name}" for name in ("manager", "router", "kserve.yaml"))
 _CONFIG = ("configmap", "inferenceservice-config", "-n", NAMESPACE)
+_EDITED_KEYS = ("ingress", "deploy", "inferenceService")
+_AUTHORITY = (
+    "mutatingwebhookconfiguration/inferenceservice.serving.kserve.io",
+    "-o=jsonpath={..caBundle}",
+)
 
 
 def find_folder(*further: str) -> Path:
@@ -49,9 +55,9 @@ def select_next_release() -> None:
     os.environ[VARIABLE] = str(Path(os.environ.get(VARIABLE, ""), "next"))
 
 
-def read_version() -> str:
+def read_version(name: str = "kserve.yaml") -> str:
     """Return the tag of the controller's image, from which ingressctl detects the release."""
-    (deployment,) = _take(load("kserve.yaml"), "Deployment")
+    (deployment,) = _take(load(name), "Deployment")
     containers = deployment["spec"]["template"]["spec"]["containers"]
     (image,) = (item["image"] for item in containers if item["name"] == "manager")
     return str(image).rpartition(":")[2]
@@ -64,6 +70,15 @@ def list_images() -> dict[str, list[str]]:
         "kserve-controller": [str(folder / "manager")],
         "router": [str(folder / "router")],
         "ko://knative.dev/net-istio/cmd/controller": [str(folder / _NET_ISTIO)],
+    }
+
+
+def list_next_images() -> dict[str, list[str]]:
+    """Return the commands for the next release's tag. They must come before `list_images`."""
+    folder, tag = find_folder(*NEXT_FILES) / "next", read_version("next/kserve.yaml")
+    return {
+        f"*/kserve-controller:{tag}": [str(folder / "manager")],
+        f"*/router:{tag}": [str(folder / "router")],
     }
 
 
@@ -85,6 +100,34 @@ def install(bed: Bed, **ingress: Any) -> None:
     configure(bed, **ingress)
     _adapt_to_kubelet(deployment["spec"]["template"]["spec"])
     manifests.apply(bed, [deployment])
+    manifests.wait_for_deployments(bed, NAMESPACE)
+
+
+def build_upgrade(bed: Bed) -> list[Object]:
+    """Return the next release's ConfigMap, with the keys that tests set, and its Deployment."""
+    objects = load("next/kserve.yaml")
+    stored = json.loads(bed.kubectl("get", *_CONFIG, "-o=json"))["data"]
+    (config,) = (obj for obj in objects if obj["metadata"]["name"] == _CONFIG[1])
+    config["data"] |= {key: stored[key] for key in _EDITED_KEYS if key in stored}
+    (deployment,) = _take(objects, "Deployment")
+    _adapt_to_kubelet(deployment["spec"]["template"]["spec"])
+    # The managers elect no leader here, so the new one must not start beside the old one.
+    deployment["spec"]["strategy"] = {"rollingUpdate": {"maxSurge": 0, "maxUnavailable": 1}}
+    return [config, deployment]
+
+
+def upgrade(bed: Bed) -> None:
+    """Replace the installed release with the next. The webhook keeps its certificate."""
+    versions.record("KServe, upgraded", versions.describe_program(find_folder() / "next/manager"))
+    objects, changed = load("next/kserve.yaml"), build_upgrade(bed)
+    manifests.apply(bed, _take(objects, "CustomResourceDefinition"))
+    for kind in ("Issuer", "Certificate", "Deployment"):
+        _take(objects, kind)
+    authority = bed.kubectl("get", *_AUTHORITY).split()[0]
+    for webhook in (webhook for obj in objects for webhook in obj.get("webhooks", ())):
+        webhook["clientConfig"]["caBundle"] = authority
+    others = (obj for obj in objects if obj["metadata"]["name"] != _CONFIG[1])
+    manifests.apply(bed, [*others, *changed])
     manifests.wait_for_deployments(bed, NAMESPACE)
 
 

@@ -60,6 +60,7 @@ GROUPS = (
     Group("e2e-deployers", _DEPLOYERS, needs.prepare_deployers),
     Group("e2e-kserve-rollouts", ("history/test_history_kserve_*",), needs.prepare_kserve),
     Group("e2e-kserve-upgrade", ("history/test_upgrade_kserve*",), needs.prepare_kserve),
+    Group("e2e-kserve-to-next", ("history/test_next_kserve.py",), needs.prepare_next_kserve),
     Group("e2e-callers", ("callers/*_alone.py",)),
     Group("e2e-kserve-standard", ("callers/test_standard_*",), needs.prepare_kserve_standard),
     Group("e2e-kserve-callers", ("callers/*",), needs.prepare_kserve_sdk),

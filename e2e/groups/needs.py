@@ -27,6 +27,12 @@ def prepare_kserve() -> None:
     prepare_main()
 
 
+def prepare_next_kserve() -> None:
+    """Check for the next release of KServe too."""
+    kserve.find_folder(*kserve.NEXT_FILES)
+    prepare_main()
+
+
 def prepare_kserve_sdk() -> None:
     """Prepare KServe's Python SDK too, which the example transformer imports."""
     prepare_kserve()

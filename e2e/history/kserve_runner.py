@@ -5,6 +5,7 @@ import re
 import shlex
 import time
 from collections.abc import Mapping
+from contextlib import suppress
 from dataclasses import replace
 from typing import Any, NamedTuple
 
@@ -41,6 +42,11 @@ class StepResult(NamedTuple):
     warnings: set[str]
 
 
+def classify(failure: Failure) -> tuple[bool, bool]:
+    """Tell lost requests from answers of the wrong model, and the graph's from the gateway's."""
+    return failure.url.kind == "graph", bool(failure.response.pod)
+
+
 class KServeService(Service):
     """A service with the visibility label that KServe reads, and a graph in the same mode."""
 
@@ -72,19 +78,38 @@ class KServeHistory(History):
         results = {}
         with self.serve(RATE / 2 / len(MODES)):
             for step, changes in edits.items():
-                state = replace(self._state, **changes)
-                self._preview(state)
-                results[step] = StepResult([], self._warnings)
-                print(time.strftime("%T"), self._namespace, step, *self._warnings, flush=True)
-                self.load.begin(step, state)
-                self._apply(state)
-                self._wait()
-                self.load.settle()
-                self._compare_with_preview()
+                results[step] = StepResult([], self.run_edit(step, changes))
         for failure in self.load.failures:
             step = failure.steps.removeprefix("after ") or "create"
             results.setdefault(step, StepResult([], set())).failures.append(failure)
         return results
+
+    def run_edit(self, step: str, changes: Mapping[str, Any]) -> set[str]:
+        """Apply one edit while the service serves, and return the codes of its warnings."""
+        state = replace(self._state, **changes)
+        self._preview(state)
+        print(time.strftime("%T"), self._namespace, step, *self._warnings, flush=True)
+        self.load.begin(step, state)
+        self._apply(state)
+        self._wait()
+        self.load.settle()
+        self._compare_with_preview()
+        return self._warnings
+
+    def wait_for_prediction(self) -> None:
+        """Wait until a KServe that has just started serves what `preview` has predicted."""
+
+        def is_served() -> bool:
+            self._wait_for_kserve()
+            with suppress(AssertionError):
+                self._compare_with_preview()
+                return True
+            return False
+
+        with suppress(poll.WaitTimeoutError):
+            poll.until("the prediction", is_served, seconds=120)
+        self._wait_for_kserve()
+        self._compare_with_preview()
 
     def _write(self, state: State) -> str:
         """kubectl validates a List itself, before KServe's webhook can add required defaults."""

@@ -1,13 +1,13 @@
 """Upgrade from the latest release and roll back, while callers use aliases and send tags.
 
-Rollouts wait in the pause of a step meanwhile. No request may fail, and no predictor pod or rollout
-may restart.
+Rollouts wait in the pause of a step meanwhile, and one alias is in its fallback. No request may
+fail, no host may open, no predictor pod or rollout may restart, and no served spec may be lost.
 """
 
 import asyncio
 import contextlib
 import json
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 
 from e2e import terminal
 from e2e.addons import chart
@@ -18,27 +18,31 @@ from e2e.history import quota_upgrade
 from e2e.history.kserve_rollouts import Team
 from e2e.terminal import Terminal
 from ingressctl.api.kserve import rollouts
+from ingressctl.api.refs import Ref, ref_of
+from ingressctl.core.status import route_status
 
-_WAITING, _LAST = {"weight": 40, "pause": "6h"}, {"weight": 100}
+WEIGHT = 40
+_WAITING, _LAST = {"weight": WEIGHT, "pause": "6h"}, {"weight": 100}
 
 
 async def check(bed: Bed, shell: Terminal, callers: Callers, teams: Sequence[Team]) -> None:
     """Deploy on the installed release, and replace its controller twice."""
     with contextlib.ExitStack() as serving:
         for team in teams:
-            team.plan = {"steps": [_WAITING, _LAST]}
-            serving.enter_context(team.serve())
-            _start_rollout(team)
-        async with callers.serve():
-            await callers.add_canaries(0)
-            await callers.move_callers()
-            await _set_share(callers, 30)
-            async with callers.send_tagged():
-                await _upgrade_and_roll_back(bed, shell, callers, teams)
+            serving.enter_context(pause_rollout(team))
+        cut_off = callers.copy_to("fallback", ("front",))
+        async with callers.serve(), cut_off.serve():
+            for group in (callers, cut_off):
+                await group.add_canaries(0)
+                await group.move_callers()
+                await _set_share(group, 30)
+            await _fall_back(cut_off)
+            async with callers.send_tagged(), callers.watch_closed_hosts():
+                await _upgrade_and_roll_back(bed, shell, callers, cut_off, teams)
 
 
 async def _upgrade_and_roll_back(
-    bed: Bed, shell: Terminal, callers: Callers, teams: Sequence[Team]
+    bed: Bed, shell: Terminal, callers: Callers, cut_off: Callers, teams: Sequence[Team]
 ) -> None:
     async def replace_controller(command: str, share: int, *later_weights: int) -> None:
         await asyncio.to_thread(shell.run, command)
@@ -47,21 +51,38 @@ async def _upgrade_and_roll_back(
         later = ({"weight": weight} for weight in later_weights)
         await asyncio.to_thread(quota_upgrade.set_steps, teams, _WAITING, *later, _LAST)
         await _set_share(callers, share)
+        await cut_off.wait_for_fallback()
         assert _read_state(bed, teams) == before
+        assert _list_served_specs(bed) >= served
         chart.check_controllers(bed)
 
-    before = _read_state(bed, teams)
+    before, served = _read_state(bed, teams), _list_served_specs(bed)
+    assert len(served) > len({ref for ref, _ in served}), "a service has several"
     await replace_controller(terminal.read_commands("Upgrade the release")[0], 70, 60)
     assert "released" not in bed.kubectl("get", "pods", "-n", "ingressctl", "-o=yaml")
     await replace_controller("helm rollback ingressctl 1 -n ingressctl", 30, 60, 80)
     assert "released" in bed.kubectl("get", "pods", "-n", "ingressctl", "-o=yaml")
 
 
-def _start_rollout(team: Team) -> None:
-    team.traffic.versions |= {"v2"}
-    team.commit("v2")
-    team.wait_for("Serving", 40)
-    poll.until("the pause", lambda: _read_position(team)[-1], seconds=120, interval=1)
+@contextlib.contextmanager
+def pause_rollout(team: Team) -> Iterator[None]:
+    """Serve a team's model, with its successor in the pause of a step."""
+    team.plan = {"steps": [_WAITING, _LAST]}
+    with team.serve():
+        team.traffic.versions |= {"v2"}
+        team.commit("v2")
+        team.wait_for("Serving", WEIGHT)
+        poll.until("the pause", lambda: _read_position(team)[-1], seconds=120, interval=1)
+        yield
+
+
+async def _fall_back(callers: Callers) -> None:
+    """Beside KServe, 0.14.0 leaves a transformer's connections on the route that it closes."""
+    await callers.add_policy()
+    await callers.run("kubectl delete pods --selector=component=transformer")
+    await callers.run("kubectl rollout status deployment/$name-transformer --timeout=4m")
+    await callers.wait_for_fallback()
+    callers.forget_failures()
 
 
 async def _set_share(callers: Callers, percent: int) -> None:
@@ -69,6 +90,15 @@ async def _set_share(callers: Callers, percent: int) -> None:
     await callers.wait()
     await callers.check_share(percent)
     await callers.check_tags()
+
+
+def _list_served_specs(bed: Bed) -> set[tuple[Ref, str]]:
+    """Return the hash of each spec to which a service may return."""
+    found = set()
+    for obj in json.loads(bed.kubectl("get", "isvc", "-A", "-o=json"))["items"]:
+        text = obj["status"].get("annotations", {}).get(route_status.SERVED_ANNOTATION, "[]")
+        found |= {(ref_of(obj), entry["spec"]) for entry in json.loads(text)}
+    return found
 
 
 def _read_position(team: Team) -> tuple[object, ...]:

@@ -147,8 +147,11 @@ class History:
         self._shell.run(f"kubectl wait {' '.join(objects)} {flags}")
 
     def _preview(self, state: State) -> None:
+        self.preview_file(self._write(state))
+
+    def preview_file(self, path: str) -> None:
         """Record the backends that `preview` predicts for each URL that changes."""
-        command = f"ingressctl preview -f {self._write(state)} -o traffic-json --exit-zero"
+        command = f"ingressctl preview -f {path} -o traffic-json --exit-zero"
         report = json.loads(self._shell.run(f"{command} --show-all"))
         errors = [finding for finding in report["findings"] if finding["level"] == "error"]
         assert not errors, errors

@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from ingressctl.api.formats.mappings import select_keys
+from ingressctl.api.formats.mappings import omit_keys, select_keys
 from ingressctl.api.knative import serving_config
 from ingressctl.api.knative.admission import defaulting
 from ingressctl.api.knative.serving_config import Features
@@ -159,3 +159,24 @@ def test_a_takeover_restarts_no_pod(step):
         assert preview_takeover(step, "--compat", "kserve") == set()
     else:
         assert preview_takeover(step) == set()
+
+
+def find_platform(objects):
+    """Return the manifests of KServe's controller and of its ConfigMap."""
+    names = ("kserve-controller-manager", "inferenceservice-config")
+    found = (obj for obj in objects if ref_of(obj).name in names)
+    return [
+        omit_keys(obj, "status") | {"metadata": omit_keys(obj["metadata"], "uid")} for obj in found
+    ]
+
+
+@pytest.mark.parametrize("history", ["canary", "knative"])
+def test_check_evaluates_and_passes_the_upgrade_of_a_cluster_with_a_canary(history):
+    steps = [step for step in ADMITTED if step.name.startswith(f"{history}/")]
+    old = next(step for step in steps if "rafficPercent" in json.dumps(step.applied))
+    (new,) = (step for step in steps if step.name == old.name and step is not old)
+    write(Path("edit.json"), find_platform(new.after))
+    write(Path("before.json"), old.after)
+    result = run("check", "-f", "edit.json", "--against", "before.json")
+    assert "before the change: KServe 0.21" in " ".join(result.err.split())
+    assert result.code == 0, result.out

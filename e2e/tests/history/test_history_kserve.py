@@ -10,7 +10,13 @@ import pytest
 from e2e.addons import chart, kserve
 from e2e.bed import bed as beds
 from e2e.history import kserve_cluster, load
-from e2e.history.kserve_runner import AloneHistory, BesideHistory, KServeService, PredictedHistory
+from e2e.history.kserve_runner import (
+    AloneHistory,
+    BesideHistory,
+    KServeService,
+    PredictedHistory,
+    classify,
+)
 from e2e.history.service import MODES
 from e2e.terminal import Terminal
 from ingressctl.api.formats.mappings import omit_keys
@@ -100,11 +106,6 @@ def is_short_outage(failures):
     """Return whether all are server errors, within two ticks of a clock with whole seconds."""
     is_outage = all(failure.response.status >= 500 for failure in failures)
     return is_outage and len({failure.time for failure in failures}) <= 2
-
-
-def classify(failure):
-    """Tell lost requests from answers of the wrong model, and the graph's from the gateway's."""
-    return failure.url.kind == "graph", bool(failure.response.pod)
 
 
 @pytest.mark.parametrize("mode", MODES)

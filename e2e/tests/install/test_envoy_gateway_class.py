@@ -14,6 +14,7 @@ from e2e.addons import chart, envoy_gateway, manifests
 from e2e.bed import bed as beds
 from e2e.bed import poll, releases
 from e2e.terminal import Terminal
+from ingressctl import __version__
 
 PARTS = (beds.CONTROLLERS,)
 RELEASE = releases.LAST_WITH_INHERITED_NAMES
@@ -142,6 +143,25 @@ def test_the_upgrade_repairs_a_public_service_that_was_taken(bed, shell, release
     envoy_gateway.expose(bed, PUBLIC)
     wait_for_public_answer(shell)
     assert "IC4710" not in {finding["code"] for finding in shell.check()}
+
+
+async def test_an_upgrade_under_a_class_that_names_its_service(bed, pods, shell, released):
+    """The earlier release has no local Gateway, since that would have taken the public Service."""
+    await asyncio.to_thread(remove_local_gateway, bed, shell)
+    await asyncio.to_thread(install, shell, released, "--set localGateway.create=false")
+    assert "edge" in list_names(bed, PUBLIC)
+    team = callers.Callers(bed, pods, shell, "named", ("front",))
+    predictors = ("get", "pods", "-n", "named", "--selector=component=predictor", "-o=name")
+    async with team.serve(), team.watch_closed_hosts():
+        await team.add_canaries(0)
+        before = list_versions(bed, PUBLIC, "services,pods"), bed.kubectl(*predictors)
+        await asyncio.to_thread(install, shell, ".", f"--set image.tag={__version__}")
+        await asyncio.to_thread(chart.wait_for_release, bed)
+        await asyncio.to_thread(wait_for_local_gateway, bed, "services")
+        await team.run("ingressctl canary $name set 30")
+        await team.wait()
+        await team.check_share(30)
+        assert (list_versions(bed, PUBLIC, "services,pods"), bed.kubectl(*predictors)) == before
 
 
 @pytest.mark.parametrize("has_lookup", [True, False])

@@ -144,6 +144,12 @@ def test_status_and_probe_notice_a_gateway_that_does_not_split(cluster, servers)
     assert "keeps an old connection" in done.err
 
 
+def test_probe_counts_a_healthy_split_without_checking_the_cluster(cluster, monkeypatch):
+    monkeypatch.setattr("ingressctl.plan.checks.runner.check_objects", None)
+    done = cluster.run("probe", "iris", "--rate=1e6", "-o", "json")
+    assert any(len(item["variants"]) == 2 for item in json.loads(done.out)["probes"])
+
+
 def test_servers_that_started_together_are_not_told_apart(cluster, servers):
     servers.starts[BLUE] = servers.starts[STABLE]
     assert list_results(cluster) == (0, ["ok", "unknown", "unknown"])

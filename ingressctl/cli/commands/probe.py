@@ -104,6 +104,7 @@ def command(
         reader = context.read(state.snapshot)
         selected = _select(target, input_flags.namespace, context, reader)
         results, found = _probe(job, selected, state, context, quiet=printer.quiet)
+        gc.collect()  # the route tables are cyclic, and the report can use their memory
 
         reported = diagnostics.prepare_findings(found, context, exit_flags)
         _report_limits(selected, reader, printer)

@@ -199,7 +199,7 @@ class Printer:
 
     def print_json(self, value: Any) -> None:
         """Print a JSON document, preserving key order."""
-        sys.stdout.write(f"{terminal_text.escape_serialized(_dump_json(value))}\n")
+        sys.stdout.writelines((terminal_text.escape_serialized(_dump_json(value)), "\n"))
 
     def print_objects(self, objects: list[Mapping[str, Any]], output_format: str) -> None:
         """Print one object, or a List of several, as JSON or YAML."""

@@ -14,17 +14,17 @@ from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.knative import keys
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Ref
-from ingressctl.cli import command_state, options
+from ingressctl.cli import options
 from ingressctl.cli.inputs import cluster_reader
 from ingressctl.cli.inputs.command_context import CommandContext
 from ingressctl.cluster import model_servers, probing
 from ingressctl.cluster.rollouts.request_counts import MetricsError
 from ingressctl.core.kinds import SERVICE
 from ingressctl.core.snapshot import Snapshot
+from ingressctl.plan.describe import owner_chain, traffic_splits
 from ingressctl.plan.describe.traffic_splits import TrafficSplit
 from ingressctl.plan.probe.observations import Observation, Outcome
 from ingressctl.plan.probe.probes import MAX_SAMPLES, Probe
-from ingressctl.plan.routing.effective_state import EffectiveState
 
 
 def add_counts(
@@ -77,7 +77,8 @@ def _find_starts(
     stored = context.overlay.base
     if (obj := stored.get(ref)) is None:
         return ()
-    (split, *_) = command_state.describe(obj, EffectiveState(stored, ()), context).splits
+    # Only the backends are needed, not the shares that the routes give them.
+    (split, *_) = traffic_splits.find(owner_chain.build_tree(obj, stored), (), context.read(stored))
     kube = cluster_reader.to_kubeconfig_selection(base)
     try:
         found = asyncio.run(model_servers.read(kube, ref.namespace, list_selectors(split, stored)))

@@ -7,6 +7,7 @@ is reported as unreadable.
 """
 
 import re
+import sys
 from collections.abc import AsyncIterator, Iterator
 from typing import Any
 
@@ -84,6 +85,20 @@ def decode_object(raw: bytes) -> dict[str, Any]:
         decoded = {**head, "spec": UNREADABLE_SPEC} if "metadata" in head else None
     if not isinstance(decoded, dict):
         raise ValueError("expected a JSON object")  # noqa: TRY004 - a decoding error
+    return decoded
+
+
+def decode_interned(raw: bytes) -> dict[str, Any]:
+    """Call `decode_object`, and share equal strings, which are a quarter of a list's memory."""
+    decoded = decode_object(raw)
+    pending: list[Any] = [decoded]
+    while pending:
+        parent = pending.pop()
+        for key, value in parent.items() if type(parent) is dict else enumerate(parent):
+            if type(value) is str:
+                parent[key] = sys.intern(value)
+            elif isinstance(value, (dict, list)):
+                pending.append(value)
     return decoded
 
 

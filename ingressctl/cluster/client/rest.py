@@ -148,7 +148,7 @@ class RestClient:
         type_meta = {"apiVersion": resource.api_version(version), "kind": resource.kind}
         path = resource.path(version, namespace)
         pages = [
-            page async for page in self.list_pages(path, codec.decode_object, query, retry=retry)
+            page async for page in self.list_pages(path, codec.decode_interned, query, retry=retry)
         ]
         return [{**type_meta, **item} for items, _ in pages for item in items], pages[-1][1]
 

@@ -1,5 +1,7 @@
 """Validate the objects that a provider has generated, before any of them is written."""
 
+import hashlib
+from collections import OrderedDict
 from collections.abc import Iterable
 from typing import NamedTuple
 
@@ -9,6 +11,9 @@ from ingressctl.api import limits
 from ingressctl.api.refs import Raw, Ref, kind_of, ref_of
 from ingressctl.api.refusals import FieldError
 from ingressctl.api.schemas.acceptance import kinds, schema
+
+_MAX_REMEMBERED = 4096
+_valid_digests: OrderedDict[bytes, None] = OrderedDict()
 
 
 class Rejection(NamedTuple):
@@ -40,9 +45,24 @@ def find_rejection(objects: Iterable[Raw]) -> Rejection | None:
     for obj in objects:
         kind = kind_of(obj)
         found = kinds.load_schema(kind) if kind in kinds.KINDS else None
-        if found is None or not schema.validate(obj, found.schema):
+        if found is None or _is_valid(obj, found.schema):
             continue
         # The cluster gets JSON, in which a plugin's enumeration or other subclass is a plain value.
         for error in schema.validate(orjson.loads(orjson.dumps(obj)), found.schema):
             return Rejection(ref_of(obj), found.judge, error)
     return None
+
+
+def _is_valid(obj: Raw, expected: schema.Schema) -> bool:
+    """Validate an object only once, because most reconciles generate the same ones again."""
+    try:
+        digest = hashlib.sha256(orjson.dumps(obj)).digest()
+    except TypeError:
+        return not schema.validate(obj, expected)
+    if digest not in _valid_digests:
+        if schema.validate(obj, expected):
+            return False
+        _valid_digests[digest] = None
+        if len(_valid_digests) > _MAX_REMEMBERED:
+            _valid_digests.popitem(last=False)
+    return True

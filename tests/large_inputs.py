@@ -4,10 +4,15 @@ Each shape returns the objects of one version, given a size and the version's nu
 """
 
 import json
+from functools import partial
 
 from tests.builders import inference_service
+from tests.simulator import crowded_namespace
 
 GATEWAY_API = "gateway.networking.k8s.io/v1"
+SERVICE_LABEL = "serving.kserve.io/inferenceservice"
+PRIVATE = {"networking.kserve.io/visibility": "cluster-local"}
+MESH_NAMESPACE = crowded_namespace.build_namespace(labels={"istio-injection": "enabled"})
 PATH_TEMPLATE = "/serving/{{ .Namespace }}/{{ .Name }}"
 
 
@@ -83,6 +88,60 @@ def build_lines(size, version):
     return [build_model("iris", 1), build("v1", "ConfigMap", "features", data={"a.yaml": text})]
 
 
+def build_network_policy(number, namespace=crowded_namespace.NAMESPACE, **spec):
+    name = f"job{number}"
+    return crowded_namespace.build_network_policy({"app": name}, name, namespace, **spec)
+
+
+def build_egress_policy(number):
+    rule = {"to": [{"ipBlock": {"cidr": f"10.{number // 256}.{number % 256}.0/24"}}]}
+    return build_network_policy(number, "jobs", policyTypes=["Egress"], egress=[rule])
+
+
+def build_expression_policy(number):
+    """Return a policy that selects one model, and admits all pods but those of one job."""
+
+    def select(key, operator, value):
+        return {"matchExpressions": [{"key": key, "operator": operator, "values": [value]}]}
+
+    peer = {"namespaceSelector": {}, "podSelector": select("app", "NotIn", f"job{number}")}
+    own = select(SERVICE_LABEL, "In", f"m{number}")
+    return build_network_policy(number, podSelector=own, ingress=[{"from": [peer]}])
+
+
+def build_tenant_policy(number):
+    peer = {"namespaceSelector": {"matchLabels": {"tenant": f"t{number}"}}}
+    return build_network_policy(number, f"t{number}", podSelector={}, egress=[{"to": [peer]}])
+
+
+def build_istio_policy(kind, number, **spec):
+    spec["selector"] = {"matchLabels": {SERVICE_LABEL: f"m{number}"}}
+    return build("security.istio.io/v1", kind, f"m{number}", crowded_namespace.NAMESPACE, spec=spec)
+
+
+POLICIES = {
+    "ingress_policies": build_network_policy,
+    "egress_policies": build_egress_policy,
+    "expression_policies": build_expression_policy,
+    "tenant_policies": build_tenant_policy,
+    "authorization_policies": partial(build_istio_policy, "AuthorizationPolicy", rules=[{}]),
+    "peer_authentications": partial(
+        build_istio_policy, "PeerAuthentication", mtls={"mode": "PERMISSIVE"}
+    ),
+}
+"""The builder of each sort of policy, given its number."""
+
+
+def build_policies(build_policy, size, version):
+    """Return models with canaries in a mesh, every other one private, and as many policies."""
+    services = [crowded_namespace.build_service(f"m{i}") for i in range(size)]
+    services[0] = crowded_namespace.build_service("m0", f"model-{version}")
+    for service in services[::2]:
+        service["metadata"]["labels"] = PRIVATE
+    platform = crowded_namespace.list_manifests(pairs=0, first_model="")
+    return [*platform, MESH_NAMESPACE, *services, *map(build_policy, range(size))]
+
+
 SHAPES = {
     "paths": (build_paths, "check"),
     "headers": (build_headers, "check"),
@@ -90,6 +149,10 @@ SHAPES = {
     "models": (build_models, "check"),
     "tags": (build_tags, "preview"),
     "lines": (build_lines, "preview"),
+    **{
+        shape: (partial(build_policies, build_policy), "check --setup ingressctl")
+        for shape, build_policy in POLICIES.items()
+    },
 }
 """The builder of each shape, and the command that is measured."""
 
@@ -106,7 +169,7 @@ def write_change(folder, shape, size):
     write(old, build_objects(size, 1))
     write(new, build_objects(size, 2))
     output = ["-o", "diff"] if command == "preview" else []
-    return [command, "-f", str(new), "--against", str(old), *output]
+    return [*command.split(), "-f", str(new), "--against", str(old), *output]
 
 
 def write_environments(folder, count, edited, models, edited_models=None):

@@ -84,7 +84,10 @@ def count_all_calls(arguments):
     return sum(entry.callcount for entry in profile.getstats())
 
 
-@pytest.mark.parametrize("shape", tiers.sample(list(large_inputs.SHAPES)))
+@pytest.mark.parametrize(
+    "shape",
+    tiers.sample([shape for shape in large_inputs.SHAPES if shape not in large_inputs.POLICIES]),
+)
 def test_a_shared_host_or_a_long_diff_costs_no_more_per_item_when_it_grows(tmp_path, shape):
     size = 200 if shape == "lines" else 30
     count_all_calls(large_inputs.write_change(tmp_path, shape, 2))  # imports the modules
@@ -93,6 +96,22 @@ def test_a_shared_host_or_a_long_diff_costs_no_more_per_item_when_it_grows(tmp_p
         for item in (1, size, 4 * size)
     )
     assert large - idle < 4.5 * (small - idle)
+
+
+@pytest.mark.parametrize("shape", tiers.sample(list(large_inputs.POLICIES)))
+def test_another_policy_costs_no_more_beside_more_services(shape):
+    build_policy = large_inputs.POLICIES[shape]
+
+    def count(services, others):
+        objects = large_inputs.build_policies(build_policy, services, 1)
+        objects += map(build_policy, range(SIZE, SIZE + others))
+        return count_calls(("check", "--setup", "ingressctl"), objects).total()
+
+    def count_added(services):
+        count(services, 50)  # fills the process-wide caches
+        return count(services, 50) - count(services, 10)
+
+    assert count_added(6) < 1.02 * count_added(2)
 
 
 @pytest.mark.parametrize("command", ["check", "preview"])

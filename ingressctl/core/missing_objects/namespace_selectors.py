@@ -15,24 +15,24 @@ from ingressctl.core.snapshot import Reader
 NAME_LABEL = "kubernetes.io/metadata.name"
 
 
-def match(
-    selector: Raw, namespace: str, reader: Reader, implied: Mapping[str, str] | None = None
-) -> bool | None:
-    """Return whether a selector matches a namespace, or None if that depends on unknown labels.
+def match(selector: Raw, namespace: str, reader: Reader) -> bool | None:
+    """Return whether a selector matches a namespace, or None if that depends on unknown labels."""
+    keys = [*get_mapping(selector, "matchLabels")]
+    keys += (str(item.get("key")) for item in list_items(selector, "matchExpressions"))
+    labels, is_complete = read_labels(namespace, reader, {}, keys)
+    return selectors.match(selector, labels, lambda _: is_complete)
+
+
+def read_labels(
+    namespace: str, reader: Reader, implied: Mapping[str, str], keys: list[str]
+) -> tuple[Mapping[str, str], bool]:
+    """Return a namespace's labels with these keys, and whether the others of them are absent.
 
     `implied` has the labels that the platform puts on it. An unknown namespace is "".
     """
-    stored = _read_labels(selector, namespace, reader)
+    stored = reader.project(Ref("", "Namespace", "", namespace), Bound(_pick_labels, keys))
     name = {NAME_LABEL: namespace} if namespace else {}
-    labels = {**(implied or {}), **(stored or {}), **name}
-    return selectors.match(selector, labels, lambda _: stored is not None)
-
-
-def _read_labels(selector: Raw, namespace: str, reader: Reader) -> Mapping[str, str] | None:
-    """Return the labels of a Namespace that a selector tests, or None if it is unknown."""
-    keys = [*get_mapping(selector, "matchLabels")]
-    keys += (str(item.get("key")) for item in list_items(selector, "matchExpressions"))
-    return reader.project(Ref("", "Namespace", "", namespace), Bound(_pick_labels, keys))
+    return {**implied, **(stored or {}), **name}, stored is not None
 
 
 def _pick_labels(obj: Raw, keys: list[str]) -> Mapping[str, str]:

@@ -28,8 +28,6 @@ from ingressctl.core.snapshot import Reader
 
 _BUILDERS = {side: partial(PolicyIndex, direction=side) for side in ("ingress", "egress")}
 _CERTAINTY = (False, None, True)
-_EVERY_POLICY = -1
-"""The set in which every bit is set."""
 
 
 class Verdict(Record):
@@ -53,10 +51,10 @@ def list_bypassed_egress(
 ) -> tuple[Ref, ...]:
     """Return the policies of all namespaces that let pods reach a proxy but not its server."""
     index = _read_index(None, Pods(), "egress", reader)
-    to_proxy = _find_admitting(index, _EVERY_POLICY, *proxy, reader)
+    to_proxy = _find_admitting(index, None, *proxy, reader)
     if not to_proxy.possible:
         return ()
-    return index.list_bypassed(to_proxy, _find_admitting(index, _EVERY_POLICY, *server, reader))
+    return index.list_bypassed(to_proxy, _find_admitting(index, None, *server, reader))
 
 
 def _evaluate_side(own: Pods, peer: Pods, port: Port, reader: Reader, direction: str) -> Verdict:
@@ -83,20 +81,10 @@ def _read_selecting(obj: Raw, pods: Pods, direction: str) -> Policy | None:
 
 
 def _find_admitting(
-    index: PolicyIndex, among: int, peer: Pods, port: Port, reader: Reader
+    index: PolicyIndex, among: int | None, peer: Pods, port: Port, reader: Reader
 ) -> Matches:
-    """Return at least those policies of a set that have a rule for the peer and the port."""
-    admitting = Matches(0, 0)
-    for selector, found in index.list_admitting(peer, port):
-        if found.possible & among:
-            is_in_scope = selector is None or _match_namespace(selector, peer, reader)
-            if is_in_scope is not False:
-                admitting = admitting.merge(found if is_in_scope else Matches(0, found.possible))
-    return admitting
-
-
-def _match_namespace(selector: Any, pods: Pods, reader: Reader) -> bool | None:
-    return namespace_selectors.match(selector, pods.namespace, reader, pods.namespace_labels)
+    read = partial(namespace_selectors.read_labels, peer.namespace, reader, peer.namespace_labels)
+    return index.find_admitting(among, peer, port, read)
 
 
 def match_pods(selector: Any, pods: Pods) -> bool | None:

@@ -2,12 +2,12 @@
 
 A namespace can have a policy for each of a thousand jobs. With the index, a connection costs time
 only for the rules that may concern it, and equal rules are evaluated once. Sets of policies are
-ints, as in `selector_index`. The index decides everything that needs no other object, which leaves
-the rules' namespace selectors to its caller.
+ints, as in `selector_index`. The index reads no other object, so its caller supplies the labels of
+a peer's namespace.
 """
 
-from collections.abc import Iterable, Iterator, Mapping
-from functools import cached_property
+from collections.abc import Callable, Iterable, Iterator, Mapping
+from functools import cached_property, lru_cache
 from typing import Any
 
 import msgspec
@@ -28,7 +28,10 @@ _NAMESPACE_KEY = "/namespace"
 _UNKNOWABLE_KEY = "/unknowable"
 _UNKNOWABLE = Selector((Requirement(_UNKNOWABLE_KEY, None, negated=False),))
 """May match any pod, because its label is never known."""
-_MAX_CACHED_PEERS = 64
+_MAX_CACHED = 64
+
+NamespaceReader = Callable[[list[str]], tuple[Mapping[str, str], bool]]
+"""Returns a namespace's labels with the given keys, and whether the others of them are absent."""
 
 
 class Pods(Record):
@@ -79,53 +82,73 @@ class PolicyIndex:
                 peers[key] = (peer, others | 1 << position)
         self._peers = list(peers.values())
         self._peer_selectors = SelectorIndex(peer.pods for peer, _ in self._peers)
-        self._admitting: dict[tuple[str, Port], list[tuple[Any, Matches]]] = {}
-        self._bypassed: dict[tuple[Matches, Matches], tuple[Ref, ...]] = {}
+        self._namespace_selectors = SelectorIndex(
+            compile_selector(peer.namespace_selector) for peer, _ in self._peers
+        )
+        self._with_namespace_selector = 0
+        self._peers_by_policy = [0] * len(self._policies)
+        for position, (peer, policies) in enumerate(self._peers):
+            self._with_namespace_selector |= (peer.namespace_selector is not None) << position
+            for member in iter_positions(policies):
+                self._peers_by_policy[member] |= 1 << position
+        # Most services ask about the same gateway and port.
+        self._match_ports = lru_cache(_MAX_CACHED)(self._match_ports_uncached)
+        self._find_policies = lru_cache(_MAX_CACHED)(self._find_policies_uncached)
+        self.list_bypassed = lru_cache(_MAX_CACHED)(self._list_bypassed_uncached)
 
     def select(self, pods: Pods) -> Matches:
         """Return the policies that select the pods."""
         return _match(self._selectors, pods)
 
-    def list_admitting(self, pods: Pods, port: Port) -> list[tuple[Any, Matches]]:
-        """Return the policies with a rule for a peer and port, by namespace selector or None."""
-        key = (repr(pods), port)
-        if key not in self._admitting:
-            if len(self._admitting) >= _MAX_CACHED_PEERS:
-                self._admitting.clear()
-                self._bypassed.clear()
-            self._admitting[key] = self._find_admitting(pods, port)
-        return self._admitting[key]
+    def find_admitting(
+        self, among: int | None, pods: Pods, port: Port, read_namespace: NamespaceReader
+    ) -> Matches:
+        """Return at least those policies of a set, or of all, with a rule for a peer and port."""
+        peers = _match(self._peer_selectors, pods).intersect(self._match_ports(port))
+        if among is not None:
+            own = 0
+            for position in iter_positions(among):
+                own |= self._peers_by_policy[position]
+            peers = peers.intersect(Matches(own, own))
+        if peers.possible & self._with_namespace_selector:
+            keys = self._namespace_selectors.list_keys(peers.possible)
+            labels, is_complete = read_namespace(keys)
 
-    def _find_admitting(self, pods: Pods, port: Port) -> list[tuple[Any, Matches]]:
-        groups: dict[str, tuple[Any, Matches]] = {}
-        matching = _match(self._peer_selectors, pods)
-        for position in iter_positions(matching.possible):
-            peer, policies = self._peers[position]
-            by_port = {_match_port(get_mapping(item), port) for item in peer.ports} or {True}
-            if by_port == {False}:
-                continue
-            is_certain = True in by_port and matching.certain >> position & 1
-            key = repr(peer.namespace_selector)
-            _, found = groups.get(key, (None, Matches(0, 0)))
-            found = found.merge(Matches(policies if is_certain else 0, policies))
-            groups[key] = (peer.namespace_selector, found)
-        return list(groups.values())
+            def is_known(key: str) -> bool:
+                return key != _UNKNOWABLE_KEY and (is_complete or key in labels)
+
+            peers = peers.intersect(self._namespace_selectors.match(labels, is_known))
+        return Matches(*map(self._find_policies, peers))
+
+    def _match_ports_uncached(self, port: Port) -> Matches:
+        """Return the peers whose rule covers a port."""
+        certain = possible = 0
+        for position, (peer, _) in enumerate(self._peers):
+            results = {_match_port(get_mapping(item), port) for item in peer.ports} or {True}
+            certain |= (True in results) << position
+            possible |= (results != {False}) << position
+        return Matches(certain, possible)
+
+    def _find_policies_uncached(self, peers: int) -> int:
+        """Return the policies that name any of a set of peers."""
+        policies = 0
+        for position in iter_positions(peers):
+            policies |= self._peers[position][1]
+        return policies
 
     def list_refs(self, policies: int) -> tuple[Ref, ...]:
         """Return the references of a set of policies."""
         return tuple(self._policies[position].ref for position in iter_positions(policies))
 
-    def list_bypassed(self, to_proxy: Matches, to_server: Matches) -> tuple[Ref, ...]:
+    def _list_bypassed_uncached(self, to_proxy: Matches, to_server: Matches) -> tuple[Ref, ...]:
         """Return the policies whose pods reach a proxy with more certainty than its server."""
-        if (to_proxy, to_server) not in self._bypassed:
-            bypassed = 0
-            for position in iter_positions(to_proxy.possible):
-                policy, selecting = 1 << position, self._overlaps[position]
-                is_admitted = decide(selecting, to_server)
-                if is_admitted is False or (is_admitted is None and policy & to_proxy.certain):
-                    bypassed |= policy & selecting.possible
-            self._bypassed[to_proxy, to_server] = self.list_refs(bypassed)
-        return self._bypassed[to_proxy, to_server]
+        bypassed = 0
+        for position in iter_positions(to_proxy.possible):
+            policy, selecting = 1 << position, self._overlaps[position]
+            is_admitted = decide(selecting, to_server)
+            if is_admitted is False or (is_admitted is None and policy & to_proxy.certain):
+                bypassed |= policy & selecting.possible
+        return self.list_refs(bypassed)
 
     @cached_property
     def _overlaps(self) -> list[Matches]:

@@ -20,6 +20,10 @@ class Matches(NamedTuple):
         """Return the union of both."""
         return Matches(self.certain | other.certain, self.possible | other.possible)
 
+    def intersect(self, other: Matches) -> Matches:
+        """Return what is in both."""
+        return Matches(self.certain & other.certain, self.possible & other.possible)
+
 
 class SelectorIndex:
     """Selectors, indexed by the labels that they test."""
@@ -34,6 +38,10 @@ class SelectorIndex:
                 if term.key not in self._by_key:
                     self._by_key[term.key] = _KeyTests(term.key)
                 self._by_key[term.key].add(term, bit)
+
+    def list_keys(self, among: int) -> list[str]:
+        """Return the labels that a set of selectors tests."""
+        return [key for key, tests in self._by_key.items() if tests.selectors & among]
 
     def match(self, labels: Mapping[str, str], is_known: Callable[[str], bool]) -> Matches:
         """Match the labels. `is_known` returns whether they show a key's value or its absence."""
@@ -55,19 +63,23 @@ class _KeyTests:
         self._requiring = 0
         """The selectors that require one of certain values, which is the usual term."""
         self._accepting: dict[str | None, int] = {}
+        self._rejecting: dict[str | None, int] = {}
         self._other_terms: dict[Requirement, int] = defaultdict(int)
 
     def add(self, term: Requirement, bit: int) -> None:
         self.selectors |= bit
-        if term.values is None or term.negated or self._requiring & bit:
+        if term.values is None or (self._requiring & bit and not term.negated):
             self._other_terms[term] |= bit
             return
-        self._requiring |= bit
+        by_value = self._rejecting if term.negated else self._accepting
         for value in term.values:
-            self._accepting[value] = self._accepting.get(value, 0) | bit
+            by_value[value] = by_value.get(value, 0) | bit
+        if not term.negated:
+            self._requiring |= bit
 
     def find_failing(self, labels: Mapping[str, str]) -> int:
-        failing = self._requiring & ~self._accepting.get(labels.get(self._key), 0)
+        value = labels.get(self._key)
+        failing = self._requiring & ~self._accepting.get(value, 0) | self._rejecting.get(value, 0)
         for term, selectors in self._other_terms.items():
             if not term.matches(labels):
                 failing |= selectors

@@ -12,7 +12,7 @@ from ingressctl.core.routing import mesh_proxies
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.checks import get_age_key, get_spec
 from ingressctl.core.table import patterns
-from ingressctl.providers.istio import gateways
+from ingressctl.providers.istio import gateways, workloads
 from ingressctl.providers.istio.workloads import ROOT_NAMESPACE, Workload
 
 Mode = mesh_proxies.IstioMode
@@ -96,8 +96,9 @@ def _is_bypassed(pods: Pods, port: int) -> bool:
 
 def _list_peer_authentications(pods: Pods, reader: Reader) -> Iterator[tuple[Raw, bool | None]]:
     """Yield the policies that may apply, most specific first, and whether that is certain."""
+    found = workloads.list_policies(PEER_AUTHENTICATION, pods.workload, reader)
     own, root = (
-        sorted(reader.list(PEER_AUTHENTICATION, namespace), key=get_age_key)
+        sorted((obj for obj in found if ref_of(obj).namespace == namespace), key=get_age_key)
         for namespace in (pods.namespace, ROOT_NAMESPACE)
     )
     for policy in own:

@@ -5,8 +5,9 @@ from collections.abc import Mapping
 import msgspec
 
 from ingressctl.api.records import Record
-from ingressctl.api.refs import labels_of, ref_of
+from ingressctl.api.refs import Kind, Raw, labels_of, ref_of
 from ingressctl.core.kinds import DEPLOYMENT, SERVICE
+from ingressctl.core.routing.istio_policy_index import IstioPolicyIndex
 from ingressctl.core.snapshot import Reader
 
 ROOT_NAMESPACE = "istio-system"
@@ -25,6 +26,15 @@ class Workload(Record):
             return True
         differs = any(self.labels.get(key, value) != value for key, value in selector.items())
         return False if differs or self.has_all_labels else None
+
+
+def list_policies(kind: Kind, pods: Workload, reader: Reader) -> list[Raw]:
+    """Return the policies of a kind, without those whose selector rules out the pods."""
+    index = reader.derived(
+        (IstioPolicyIndex, kind), lambda inner: IstioPolicyIndex(inner.list(kind))
+    )
+    namespaces = (ROOT_NAMESPACE, *pods.namespaces)
+    return index.list_candidates(namespaces, pods.labels, is_complete=pods.has_all_labels)
 
 
 def find(selector: Mapping[str, str], reader: Reader, namespace: str | None = None) -> Workload:

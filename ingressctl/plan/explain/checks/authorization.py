@@ -154,7 +154,7 @@ def _iter_missing_tokens(
     """Yield each RequestAuthentication that requires a token, and where the call lacks it."""
     if call.after_login or call.is_ambient:  # a login may add the token, and ztunnel reads none
         return
-    for policy in reader.list(REQUEST_AUTHENTICATION):
+    for policy in workloads.list_policies(REQUEST_AUTHENTICATION, pods, reader):
         for rule in list_items(policy.get("spec"), "jwtRules"):
             if rule.get("presence") != "REQUIRED" or not match_workload(policy, pods, gateway):
                 continue
@@ -244,7 +244,9 @@ def find_gateway_pods(
 
 
 def _has_login(reader: Reader) -> bool:
-    return any(_get_action(policy) == "CUSTOM" for policy in reader.list(AUTHORIZATION_POLICY))
+    return reader.derived(
+        _has_login, lambda inner: "CUSTOM" in map(_get_action, inner.list(AUTHORIZATION_POLICY))
+    )
 
 
 def _get_action(policy: Raw) -> str:
@@ -255,7 +257,7 @@ def _list_policies(
     pods: Workload, reader: Reader, gateway_name: str = "", route: Ref | None = None
 ) -> Attached:
     attached: Attached = []
-    for policy in reader.list(AUTHORIZATION_POLICY):
+    for policy in workloads.list_policies(AUTHORIZATION_POLICY, pods, reader):
         # Only a flag of istiod, which the input does not show, enforces a policy of a route.
         is_of_route = route in _list_target_routes(policy)
         applies = None if is_of_route else match_workload(policy, pods, gateway_name)

@@ -8,6 +8,7 @@ from ingressctl.api.kserve.inferenceservices import COMPONENTS
 from ingressctl.api.refs import Raw, Ref, controller_of, labels_of, ref_of
 from ingressctl.core.kinds import INFERENCE_SERVICE, SERVICE
 from ingressctl.core.results.outcome import Finding
+from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.checks import CheckContext
 from ingressctl.finding_codes import codes
 from ingressctl.plan.routing import pod_templates
@@ -72,21 +73,35 @@ def _iter_missed(
     reader, now = context.reader, context.simulation.now
     if not (own and now):
         return
-    for model in reader.list(INFERENCE_SERVICE, namespace):
-        declared = {
-            name: {**labels_of(model), **get_mapping(model, "spec", name, "labels")}
-            for name in COMPONENTS
-        }
-        is_meant = any(
-            item in labels.items() for item in own.items() for labels in declared.values()
-        )
-        if not is_meant or ref_of(model) not in context.steps:
-            continue
+    by_label = reader.derived(_index_models, _index_models)
+    meant = (ref for key in own for ref in by_label.get((namespace, key, str(own[key])), ()))
+    for ref in sorted({ref for ref in meant if ref in context.steps}):
+        model = reader.get(ref) or {}
+        declared = _read_declared(model)
         outcome = kserve_controller.reconcile(model, reader, now)
         for workload in kserve_controller.list_workloads(outcome):
             actual = labels_of(get_mapping(workload, "spec", "template"))
             expected = {**actual, **declared.get(actual.get("component", ""), {})}
             replaced = [key for key in own if actual.get(key, own[key]) != own[key]]
             if replaced and selector.items() <= expected.items():
-                yield ref_of(model), replaced[0], actual[replaced[0]]
+                yield ref, replaced[0], actual[replaced[0]]
                 break
+
+
+def _index_models(reader: Reader) -> Mapping[tuple[str, ...], list[Ref]]:
+    """Return the models by their namespace, and the key and value of a replaced label."""
+    index: dict[tuple[str, ...], list[Ref]] = {}
+    for model in reader.list(INFERENCE_SERVICE):
+        ref = ref_of(model)
+        for labels in _read_declared(model).values():
+            for key in labels.keys() & _OWN_LABELS:
+                index.setdefault((ref.namespace, key, str(labels[key])), []).append(ref)
+    return index
+
+
+def _read_declared(model: Raw) -> Mapping[str, Mapping[str, str]]:
+    """Return the labels that a model declares for each of its components."""
+    return {
+        name: {**labels_of(model), **get_mapping(model, "spec", name, "labels")}
+        for name in COMPONENTS
+    }

@@ -7,9 +7,10 @@ from collections.abc import Collection, Iterable, Iterator, Sequence
 from typing import NamedTuple
 
 from ingressctl.api.formats.mappings import get_list, get_mapping, get_text, list_items
-from ingressctl.api.refs import Raw, Ref, annotations_of, ref_of, without_status
+from ingressctl.api.refs import Kind, Raw, Ref, annotations_of, ref_of, without_status
 from ingressctl.core.kinds import AUTHORIZATION_POLICY, PEER_AUTHENTICATION
-from ingressctl.core.projections import Bound
+from ingressctl.core.projections import Bound, Projection
+from ingressctl.core.routing.istio_policy_index import IstioPolicyIndex
 from ingressctl.core.routing.network_policies import match_all, match_any, match_pods
 from ingressctl.core.routing.policy_index import Pods
 from ingressctl.core.snapshot import Reader
@@ -45,7 +46,7 @@ def iter_restricting(calls: Calls, namespaces: Iterable[str], reader: Reader) ->
     allowing: dict[bool, dict[Ref, bool]] = {}
     find_effect = Bound(_find_effect, calls)
     for namespace in dict.fromkeys(namespaces):
-        for effect in reader.project_all(AUTHORIZATION_POLICY, namespace, find_effect):
+        for effect in _project(AUTHORIZATION_POLICY, namespace, calls.pods, find_effect, reader):
             if effect.is_allow:
                 allowing.setdefault(effect.is_at_waypoint, {})[effect.policy] = effect.matches_all
             else:
@@ -55,6 +56,15 @@ def iter_restricting(calls: Calls, namespaces: Iterable[str], reader: Reader) ->
         admitting = {ref.namespace for ref, admits_all in policies.items() if admits_all}
         if calls.pods.namespace not in admitting:
             yield from (ref for ref in policies if ref.namespace not in admitting)
+
+
+def _project[T](
+    kind: Kind, namespace: str, pods: Pods, projection: Projection[T], reader: Reader
+) -> list[T]:
+    """Do what `Reader.project_all` does, without visiting the policies of other pods."""
+    index = reader.index_all(kind, namespace, projection, IstioPolicyIndex)
+    policies = index.list_candidates((namespace,), pods.labels, is_complete=pods.has_all_labels)
+    return [result for result in map(projection, policies) if result is not None]
 
 
 def _find_effect(policy: Raw, calls: Calls) -> _Effect | None:
@@ -81,8 +91,10 @@ def iter_strict(pods: Pods, roots: Iterable[str], reader: Reader) -> Iterator[Re
     The mode of a policy for these pods replaces their namespace's, and that replaces the mesh's.
     """
     keep = Bound(_keep_if_selecting, pods)
-    own = reader.project_all(PEER_AUTHENTICATION, pods.namespace, keep)
-    shared = (obj for root in roots for obj in reader.project_all(PEER_AUTHENTICATION, root, keep))
+    own = _project(PEER_AUTHENTICATION, pods.namespace, pods, keep, reader)
+    shared = (
+        obj for root in roots for obj in _project(PEER_AUTHENTICATION, root, pods, keep, reader)
+    )
     levels = (
         filter(_get_selector, own),
         (obj for obj in own if not _get_selector(obj)),

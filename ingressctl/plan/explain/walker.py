@@ -4,7 +4,7 @@ This is the only code that follows hops. `explain` and `check` describe the resu
 (`tracer`), and the traffic report sums it up (`traffic.routing_state`), so they cannot disagree.
 """
 
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Hashable, Sequence
 from functools import cache
 from http import HTTPStatus
 from typing import NamedTuple
@@ -22,6 +22,7 @@ from ingressctl.plan.routing import cluster_dns
 from ingressctl.plan.routing.gateway_topology import MESH, GatewayTopology
 
 MAX_HOPS = 8
+_MAX_CACHED_STEPS = 1024
 _ISTIO = "istio"
 
 Authenticate = Callable[[Access, Request], Authentication]
@@ -86,6 +87,7 @@ class Walker:
     ) -> None:
         self._topology, self._list_tables = topology, list_tables
         self._evaluate, self._authenticate = evaluate, authenticate
+        self._later_steps: dict[Hashable, Step] = {}
         self._is_istio_only = cache(topology.is_istio_beside_kourier)
         self.find_gateway = cache(topology.find_gateway)
         """Return the gateway that a target points to, or "" for an ordinary backend."""
@@ -123,6 +125,25 @@ class Walker:
                 answer = replace(answer, headers={**answer.headers, CLIENT_HEADER: result.client})
         edges = () if status else self._follow(table, request, answer, seen, authenticate)
         return Step(table, request, answer, edges, result, is_direct, is_inside)
+
+    def _visit_once(
+        self,
+        sent: Request,
+        table: Table | None,
+        seen: _Seen,
+        authenticate: Authenticate | None,
+        is_inside: bool,
+    ) -> Step:
+        """Visit a later gateway. Many hosts, listeners and paths forward the same request to it."""
+        # `seen` has the request's gateway, port, host and path. The host decides any `table`.
+        request = (sent.method, sent.scheme, *sent.headers.items())
+        key = (seen, request, table is None, authenticate, is_inside)
+        if (step := self._later_steps.get(key)) is None:
+            step = self._visit(sent, table, seen, authenticate, is_inside)
+            if len(self._later_steps) >= _MAX_CACHED_STEPS:
+                self._later_steps.clear()
+            self._later_steps[key] = step
+        return step
 
     def _follow_alias(self, request: Request) -> Request:
         """Return a request to an alias of a predictor as one to that predictor's own Service."""
@@ -175,7 +196,7 @@ class Walker:
                 is_inside = entry in self._topology.local and request.entry in table.entries
                 if not is_loop:
                     only = self._find_only_table(table, split, sent)
-                    then = self._visit(sent, only, (*seen, visit), authenticate, is_inside)
+                    then = self._visit_once(sent, only, (*seen, visit), authenticate, is_inside)
             edges.append(
                 Edge(self._resolve(split), share, sent, hop.location, refusal, is_loop, then)
             )

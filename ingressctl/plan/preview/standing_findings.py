@@ -3,12 +3,13 @@
 Such a finding is normally not the author's problem. It becomes theirs if it blocks their edit.
 """
 
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from datetime import datetime
 
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Ref, get_manifest
 from ingressctl.core.provider import Provider
+from ingressctl.core.results.outcome import Finding, ReconcileFailure
 from ingressctl.core.settings import Settings
 from ingressctl.finding_codes import codes
 from ingressctl.plan.checks import finding_report, runner
@@ -17,6 +18,7 @@ from ingressctl.plan.manifests import ownership
 from ingressctl.plan.manifests.overlay import Overlay
 from ingressctl.plan.preview.builder import ObjectChanges, Preview
 from ingressctl.plan.simulate import prediction
+from ingressctl.plan.simulate.engine import Simulation
 from ingressctl.reconcile.admission import admission_review
 
 _BLOCKING_CODES = admission_review.REJECTION_CODES | {
@@ -74,7 +76,9 @@ def drop_unrelated(
     if not (findings or errors) or not written.base:
         return preview
     reverted, settings = written.revert(), written.to_base_settings(settings)
-    owners = frozenset(step.ref for step in preview.simulation.steps) | written.deleted
+    # The other owners' objects are stored and stay as they are, unless only files define them.
+    needed = _list_concerned(findings, errors, preview.simulation) | reverted.fresh
+    owners = written.deleted | {step.ref for step in preview.simulation.steps if step.ref in needed}
     before = prediction.predict(
         reverted, settings, now=now, providers=providers, whole=True, within=owners
     )
@@ -92,3 +96,16 @@ def drop_unrelated(
             item for item in preview.errors if not (item in errors and item in old_errors)
         ),
     )
+
+
+def _list_concerned(
+    findings: set[Finding], errors: Iterable[tuple[Ref, ReconcileFailure]], simulation: Simulation
+) -> set[Ref]:
+    """Return the objects that the problems name or come from, with their owners."""
+    steps, snapshot = simulation.steps, simulation.snapshot
+    named = (
+        *(ref for finding in findings for ref in finding.refs),
+        *(ref for ref, _ in errors),
+        *(step.ref for step in steps if not findings.isdisjoint(step.findings)),
+    )
+    return {owner for ref in named for owner in ownership.iter_owner_chain(ref, snapshot)}

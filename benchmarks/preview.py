@@ -1,8 +1,8 @@
 """``python -m benchmarks.preview [N]``: the CPU time of previewing a small change.
 
 An example canary, one new service, and one edit among N services are compared with the latest
-release. One edit on a cluster dump is compared with listing that dump's routes. Times include the
-program's startup.
+release, and that edit also with `check` of it. One edit on a cluster dump is compared with listing
+that dump's routes. Times include the program's startup.
 """
 
 import json
@@ -21,8 +21,9 @@ from tests import builders, large_inputs
 from tests.simulator import crowded_namespace
 
 ROUNDS = 7
-SLOW_ROUNDS = 2
-_SLOW_CASES = ("check_edit", "graphs")
+SLOW_ROUNDS = 3
+_SLOW_CASES = ("edit", "check_edit", "check_setup", "graphs", "one_overlay", "all_overlays")
+_COMPARED_CASES = ("one", "edit", "check_setup", "graphs")
 GRAPHS = 100
 ENVIRONMENTS, MODELS = 8, 100
 
@@ -70,6 +71,7 @@ def write_inputs(folder: Path, count: int) -> dict[str, list[str]]:
         "one": ["preview", *one],
         "edit": ["preview", *edit],
         "check_edit": ["check", *edit],
+        "check_setup": ["check", *edit, "--setup", "routes"],
         "graphs": ["preview", *graphs],
         "one_overlay": ["preview", *one_overlay],
         "all_overlays": ["preview", *all_overlays],
@@ -100,18 +102,19 @@ def run(count: int) -> dict[str, float]:
     released = releases.ensure_checkout(releases.BENCHMARKED)
     for checkout in (released, releases.ROOT):
         releases.compile_package(checkout)
-    compared = ("one", "edit", *_SLOW_CASES)
     with tempfile.TemporaryDirectory() as name:
         cases = write_inputs(Path(name), count)
         runs = {case: (releases.ROOT, words) for case, words in cases.items()}
-        runs |= {f"{case}_released": (released, cases[case]) for case in compared}
+        runs |= {f"{case}_released": (released, cases[case]) for case in _COMPARED_CASES}
         slow = {case: runs.pop(case) for case in tuple(runs) if case.startswith(_SLOW_CASES)}
         cpu = commands.measure_fastest(runs, ROUNDS) | commands.measure_fastest(slow, SLOW_ROUNDS)
     return {
         **cpu,
         "readme_to_release": measure_readme_ratio(released),
         "istio_to_routes": cpu["istio"] / cpu["istio_routes"],
-        **{f"{case}_to_release": cpu[case] / cpu[f"{case}_released"] for case in compared},
+        **{f"{case}_to_release": cpu[case] / cpu[f"{case}_released"] for case in _COMPARED_CASES},
+        "edit_to_check": cpu["edit"] / cpu["check_edit"],
+        "edit_to_check_setup": cpu["edit"] / cpu["check_setup"],
         "one_overlay_to_all": cpu["one_overlay"] / cpu["all_overlays"],
         **{f"{case}_to_routes": cpu[case] / cpu["routes"] for case in ("preview", "check", "json")},
     }

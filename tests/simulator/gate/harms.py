@@ -58,12 +58,12 @@ class State(NamedTuple):
 
     @property
     def open_components(self):
-        """The rules, mappings and graphs that lead clients outside to a private component."""
+        """The requests, mappings and graphs that lead clients outside to a private component."""
         main = self.repository.main
         answered = [call for call, item in self.responses.items() if item.anonymous.share]
-        rules = filter(None, (_find_rule(call, self.repository) for call in answered))
+        rules = {call: rule for call in answered if (rule := _find_rule(call, self.repository))}
         components = COMPONENTS if main.is_private else (main.private_component,)
-        found = {rule for rule in rules if rule.service.removeprefix("m-") in components}
+        found = {call for call in rules if rules[call].service.removeprefix("m-") in components}
         is_mapped = any(components) and Call(NAMES.mapping.name) in answered
         is_called = main.is_graph_closed and Call(main.format_host("g")) in answered
         others = {NAMES.mapping: is_mapped, NAMES.graph: is_called}
@@ -132,8 +132,8 @@ def _find_new_failures(before, after):
     gains_keys = after.repository.main.has_keys and not before.repository.main.has_keys
     if gains_keys and "m" in after.open_models & before.restricted_models:
         yield "m gets keys, but stays open"
-    for rule in after.open_components - before.open_components:
-        yield f"{rule} leads to a private component"
+    for way in after.open_components - before.open_components:
+        yield f"{way} leads to a private component"
     if _ignores_new_tags(before, after):
         yield "the hosts of the tags never answer"
     for rule in set(after.repository.rules) - set(before.repository.rules):

@@ -72,11 +72,13 @@ class KServe:
             self._enqueue(ref)
 
     def clean_up(self):
-        """Delete the objects of removed components, as `check` advises their owners to."""
+        """Delete the objects of removed components, as `check` advises, and their stale status."""
         reader = Reader(self._cluster.snapshot, self.settings, providers={})
         for service in self._api.list_kind(inferenceservices.KIND):
             for obj in kserve_behavior.list_leftovers(service, reader):
                 self._api.remove(ref_of(obj))
+            if status := service.get("status"):
+                self._api.set_status(service, _omit_removed(status, service["spec"]), MANAGER)
 
     def _watch(self, ref, obj, is_deleted):
         if ref.kind.endswith("ServingRuntime") and self.watches_runtimes:
@@ -141,6 +143,15 @@ class KServe:
             self._api.set_status(obj, updated["status"], MANAGER)
         else:  # the change that is in the way has queued the object again
             self.conflicts += 1
+
+
+def _omit_removed(status, spec):
+    """KServe would route to a component that returns at once, because it still counts as ready."""
+    removed = [name for name in inferenceservices.COMPONENTS if not spec.get(name)]
+    prefixes = tuple(map(str.title, removed))
+    kept = [item for item in status.get("conditions", ()) if not item["type"].startswith(prefixes)]
+    components = omit_keys(get_mapping(status, "components"), *removed)
+    return {**status, **omit_empty(conditions=kept, components=components)}
 
 
 def _build_status(obj, outcome):

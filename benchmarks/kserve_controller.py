@@ -2,6 +2,7 @@
 
 Each gets a new cluster with KServe's ConfigMap, in Standard mode on Gateway API, and runs without
 its webhooks. It makes N new services Ready, is restarted, and then handles edits of their canaries.
+Its start on the empty cluster is the floor of the restart's CPU time and of the memory.
 `INGRESSCTL_KSERVE` supplies KServe; see `e2e.addons.kserve`.
 """
 
@@ -53,8 +54,10 @@ def run(start: Callable[[Bed], Component], size: int) -> Figures:
         manifests.apply(bed, [config])
 
         controller = start(bed)
+        empty_cpu, _ = processes.wait_until_idle(controller.pid, seconds=setup.TIMEOUT_SECONDS)
+        figures = {"empty_cpu": empty_cpu, "empty_mib": processes.read_peak_rss(controller.pid)}
         pids = {"ready_cpu": controller.pid}
-        figures = asyncio.run(new_services.measure(bed, pids, size, cluster.time_new_services))
+        figures |= asyncio.run(new_services.measure(bed, pids, size, cluster.time_new_services))
         figures["peak_mib"] = processes.read_peak_rss(controller.pid)
         bed.processes.remove(controller)
         controller.stop()

@@ -29,8 +29,9 @@ _NET_ISTIO_MANIFESTS = tuple(
     for name in ("200-clusterrole", "400-config-istio", "500-controller")
 )
 """The harness has its own Gateways, and net-istio's webhook is not needed to serve routes."""
-_FILES = ("manager", "router", "kserve.yaml", _NET_ISTIO, *_NET_ISTIO_MANIFESTS)
 NEXT_FILES = tuple(f"next/{name}" for name in ("manager", "router", "kserve.yaml"))
+NET_ISTIO_FILES = (_NET_ISTIO, *_NET_ISTIO_MANIFESTS)
+_FILES = ("manager", "router", "kserve.yaml")
 _CONFIG = ("configmap", "inferenceservice-config", "-n", NAMESPACE)
 _EDITED_KEYS = ("ingress", "deploy", "inferenceService")
 _AUTHORITY = (

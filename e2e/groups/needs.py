@@ -23,13 +23,13 @@ def prepare_main() -> None:
 
 def prepare_kserve() -> None:
     """Check for the real KServe first, so that its absence fails before a long build."""
-    kserve.find_folder()
+    kserve.find_folder(*kserve.NET_ISTIO_FILES)
     prepare_main()
 
 
 def prepare_next_kserve() -> None:
     """Check for the next release of KServe too."""
-    kserve.find_folder(*kserve.NEXT_FILES)
+    kserve.find_folder(*kserve.NET_ISTIO_FILES, *kserve.NEXT_FILES)
     prepare_main()
 
 
@@ -53,7 +53,7 @@ def prepare_kourier() -> None:
 
 def prepare_deployers() -> None:
     """Check for the real Flux and Argo CD, and install the Redis that the latter needs."""
-    kserve.find_folder(*argo_cd.FILES, *flux.FILES)
+    kserve.find_folder(*kserve.NET_ISTIO_FILES, *argo_cd.FILES, *flux.FILES)
     conda.ensure_program(argo_cd.REDIS)
     prepare_main()
 

@@ -224,7 +224,7 @@ def _report(code: str, point: EntryPoint, tracer: Tracer, part: Ref | None = Non
     )
     is_internal = any(word in gateway for word in _INTERNAL_WORDS)
     request = point.request if point.is_anonymous else None
-    explanation = request and tracer.trace(request, request.entry)
+    explanation = tracer.trace(request, request.entry) if request else None
     # An old way is new harm if it defeats a label or credentials that the service gains, or if the
     # NetworkPolicy that stopped its requests admits them.
     restrictions = {

@@ -663,7 +663,8 @@ class _IndexBuilder:
             self.owned[controller] = (*self.owned.get(controller, ()), ref)
 
     def remove(self, ref: Ref, controller: ControllerKey | None) -> None:
-        self._get_writable_refs(ref).remove(ref)
+        refs = self._get_writable_refs(ref)
+        del refs[bisect.bisect_left(refs, ref)]
         if controller:
             rest = tuple(other for other in self.owned.get(controller, ()) if other != ref)
             self.owned[controller] = rest

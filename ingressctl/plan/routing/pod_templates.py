@@ -1,7 +1,8 @@
 """Find the pods that a selector matches, among the workloads of a snapshot."""
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
+from functools import partial
 from itertools import zip_longest
 
 from ingressctl.api.formats.mappings import get_mapping, list_items
@@ -66,8 +67,21 @@ def _list_pod_specs(obj: Raw) -> list[Raw]:
 
 def find(selector: Mapping[str, str], reader: Reader, namespace: str | None) -> list[PodTemplate]:
     """Return the templates whose pods have all the labels."""
-    templates = list_templates(reader, namespace)
-    return [item for item in templates if selector.items() <= item.labels.items()]
+    if not selector:
+        return list(list_templates(reader, namespace))
+    index = reader.derived((_index_by_label, namespace), partial(_index_by_label, namespace))
+    fewest = min((index.get((key, str(value)), ()) for key, value in selector.items()), key=len)
+    return [item for item in fewest if selector.items() <= item.labels.items()]
+
+
+def _index_by_label(
+    namespace: str | None, reader: Reader
+) -> Mapping[tuple[str, str], Sequence[PodTemplate]]:
+    index: dict[tuple[str, str], list[PodTemplate]] = {}
+    for template in list_templates(reader, namespace):
+        for key, value in template.labels.items():
+            index.setdefault((key, str(value)), []).append(template)
+    return index
 
 
 def list_gateways(reader: Reader) -> tuple[PodTemplate, ...]:

@@ -498,6 +498,9 @@ roles:
     - apiGroups: [security.istio.io]
       resources: [peerauthentications]
       verbs: [get, list, watch]
+    - apiGroups: [security.istio.io]
+      resources: [requestauthentications]
+      verbs: [get, list, watch]
   - when: []
     namespaced: false
     rules:
@@ -575,6 +578,9 @@ roles:
     - apiGroups: [security.istio.io]
       resources: [peerauthentications]
       verbs: [get, list, watch]
+    - apiGroups: [security.istio.io]
+      resources: [requestauthentications]
+      verbs: [get, list, watch]
   - when: [writes, routes]
     namespaced: true
     rules:
@@ -617,6 +623,9 @@ roles:
       verbs: [get, list, watch]
     - apiGroups: [security.istio.io]
       resources: [peerauthentications]
+      verbs: [get, list, watch]
+    - apiGroups: [security.istio.io]
+      resources: [requestauthentications]
       verbs: [get, list, watch]
   - when: [writes, routes]
     namespaced: true
@@ -679,6 +688,9 @@ roles:
       verbs: [get, list, watch]
     - apiGroups: [security.istio.io]
       resources: [peerauthentications]
+      verbs: [get, list, watch]
+    - apiGroups: [security.istio.io]
+      resources: [requestauthentications]
       verbs: [get, list, watch]
   - when: [writes, routes]
     namespaced: true

@@ -65,11 +65,32 @@ async def test_a_denied_list_changes_no_alias_that_serves(server, kubeconfig):
         assert [item for item in server.written[count:] if item.name.startswith("iris-")] == []
 
 
+async def test_an_upgrade_without_a_new_permission_keeps_the_split(server, kubeconfig):
+    async with fake_controllers.run(server):
+        async with running_replica(kubeconfig):
+            await wait_until_ready(server)
+            await wait_until_stable(lambda: len(server.written), for_seconds=2)
+        count = len(server.written)
+        server.forbidden.add(("*", "requestauthentications"))
+        async with running_replica(kubeconfig):
+            await asyncio.sleep(10)
+            assert [item for item in server.written[count:] if item.name.startswith("iris-")] == []
+            (canary,) = server.get("InferenceService", "iris")["spec"]["canary"]
+            edit = {"spec": {"canary": [{**canary, "trafficPercent": 37}]}}
+            server.patch("InferenceService", "iris", edit)
+            await eventually(
+                "the share",
+                lambda: "'weight': 37" in str(server.get("HTTPRoute", "iris-incluster")),
+            )
+            assert read_target(server) == GATEWAY
+
+
 @pytest.mark.parametrize(
     ("watched", "plural", "namespace", "has_alias"),
     [
         ((), "namespaces", "", False),
         ((), "authorizationpolicies", "", False),
+        ((), "requestauthentications", "", False),
         (TENANTS, "networkpolicies", "team-a", False),
         (TENANTS, "networkpolicies", "team-b", True),
     ],

@@ -347,6 +347,14 @@ ISTIO_LOGIN = build(
 )
 
 
+def build_token_policy(presence, gateway="public"):
+    spec = {
+        "targetRefs": [{"kind": "Gateway", "name": gateway}],
+        "jwtRules": [{"issuer": "https://id.example.com", "presence": presence}],
+    }
+    return build("security.istio.io/v1", "RequestAuthentication", "sso", "gateways", spec=spec)
+
+
 @pytest.mark.parametrize(
     ("policy", "is_login"),
     [
@@ -354,14 +362,26 @@ ISTIO_LOGIN = build(
         (build_security_policy("m", "cors"), False),
         (build_security_policy("other", "jwt"), False),
         (ISTIO_LOGIN, True),
+        (build_token_policy("REQUIRED"), True),
+        (build_token_policy("OPTIONAL"), False),
+        (build_token_policy("REQUIRED", "staff"), False),
     ],
-    ids=["jwt", "cors", "other service", "istio"],
+    ids=["jwt", "cors", "other service", "istio", "token", "optional token", "other gateway"],
 )
 def test_no_alias_leads_around_a_login_at_the_public_gateway(policy, is_login):
     with Cluster(installations.BY_NAME["gateway_api"], 1) as cluster:
         cluster.apply(ADMITTING_POLICY, policy)
         start(cluster, replace(PLAIN, **CANARY))
         assert has_route(cluster) != is_login
+
+
+def test_a_token_that_is_required_later_closes_the_way_around_it():
+    with Cluster(installations.BY_NAME["gateway_api"], 1) as cluster:
+        cluster.apply(ADMITTING_POLICY)
+        start(cluster, replace(PLAIN, **CANARY))
+        assert has_route(cluster)
+        apply(cluster, build_token_policy("REQUIRED"), seconds=waits.HANDOVER_SECONDS)
+        assert not has_route(cluster)
 
 
 def limit_connection_age(cluster):

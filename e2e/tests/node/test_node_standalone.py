@@ -239,6 +239,7 @@ def test_check_reports_each_permission_that_the_controller_lost(shell):
         "namespaces",
         "networkpolicies.networking.k8s.io",
         "peerauthentications.security.istio.io",
+        "requestauthentications.security.istio.io",
     )
     assert [finding["message"] for finding in shell.check()] == [
         f"ServiceAccount ingressctl may not get, list, watch {name} cluster-wide" for name in lost

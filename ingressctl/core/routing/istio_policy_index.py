@@ -17,7 +17,7 @@ from ingressctl.core.routing.selector_index import SelectorIndex, iter_positions
 
 
 class IstioPolicyIndex:
-    """AuthorizationPolicies or PeerAuthentications."""
+    """AuthorizationPolicies, PeerAuthentications or RequestAuthentications."""
 
     def __init__(self, objects: Iterable[Raw]) -> None:
         self._policies = tuple(objects)

@@ -25,6 +25,7 @@ from ingressctl.core.kinds import (
     NETWORK_POLICY,
     OPENSHIFT_ROUTE,
     PEER_AUTHENTICATION,
+    REQUEST_AUTHENTICATION,
     SCALED_OBJECT,
     SERVICE,
     VIRTUAL_SERVICE,
@@ -132,7 +133,13 @@ def _allow_write(kind: Kind, *when: Feature) -> PolicyRule:
     return permissions.allow_write(kinds.BY_IDENTITY[kind], *when)
 
 
-IN_CLUSTER_SPLIT = (NAMESPACE, NETWORK_POLICY, AUTHORIZATION_POLICY, PEER_AUTHENTICATION)
+IN_CLUSTER_SPLIT = (
+    NAMESPACE,
+    NETWORK_POLICY,
+    AUTHORIZATION_POLICY,
+    PEER_AUTHENTICATION,
+    REQUEST_AUTHENTICATION,
+)
 """They show which callers are in a mesh, and which policies a service's alias would bypass."""
 
 BASE = Role(

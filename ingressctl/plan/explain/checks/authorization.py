@@ -15,6 +15,7 @@ from ingressctl.api.refs import Raw, Ref, annotations_of, labels_of, ref_of
 from ingressctl.core.kinds import AUTHORIZATION_POLICY, GATEWAY, HTTP_ROUTE, REQUEST_AUTHENTICATION
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.routing.network_policies import match_all, match_any
+from ingressctl.core.routing.required_tokens import list_required_tokens
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.table import Request
 from ingressctl.finding_codes import codes
@@ -155,8 +156,8 @@ def _iter_missing_tokens(
     if call.after_login or call.is_ambient:  # a login may add the token, and ztunnel reads none
         return
     for policy in workloads.list_policies(REQUEST_AUTHENTICATION, pods, reader):
-        for rule in list_items(policy.get("spec"), "jwtRules"):
-            if rule.get("presence") != "REQUIRED" or not match_workload(policy, pods, gateway):
+        for rule in list_required_tokens(policy):
+            if not match_workload(policy, pods, gateway):
                 continue
             headers = [str(item.get("name")).lower() for item in list_items(rule, "fromHeaders")]
             headers += ["cookie"] if rule.get("fromCookies") else []

@@ -4,13 +4,14 @@ Any pod that reaches the local gateway can call the alias, and the predictor the
 as its client. So a policy that tells clients apart rules the alias out, and so does one whose
 effect is unknown. A NetworkPolicy does not, if the model has a public host without a login.
 
-A *login* is API keys, a JWT, or a SecurityPolicy or AuthorizationPolicy at the model's public
-gateway. The alias falls back if:
+A *login* is API keys, a JWT, or a SecurityPolicy, an AuthorizationPolicy or a required token at the
+model's public gateway. The alias falls back if:
 
 - A NetworkPolicy may stop the calls to or from the gateway.
 - A NetworkPolicy limits the clients of a model that is private or has a login.
-- An AuthorizationPolicy may deny the calls, the predictor has a `STRICT` PeerAuthentication or a
-  Linkerd or Kuma sidecar, or the service has `ingressctl.dev/protect-in-cluster`.
+- An AuthorizationPolicy may deny the calls, or the gateway or a waypoint may require a token.
+- The predictor has a `STRICT` PeerAuthentication or a Linkerd or Kuma sidecar, or the service has
+  `ingressctl.dev/protect-in-cluster`.
 - The alias is new, and the controller cannot list these policies, or an egress policy admits the
   gateway but not a model that is private or has a login.
 
@@ -38,6 +39,7 @@ from ingressctl.core.kinds import (
     NAMESPACE,
     NETWORK_POLICY,
     PEER_AUTHENTICATION,
+    REQUEST_AUTHENTICATION,
     SERVICE,
 )
 from ingressctl.core.missing_objects import gaps
@@ -70,7 +72,13 @@ GIVE_CONSENT = (
     "if every client of that gateway may call the predictor, and its policies admit these calls, "
     f'annotate the service with {SPLIT_IN_CLUSTER}: "{CONSENT}"'
 )
-_KINDS = (NAMESPACE, NETWORK_POLICY, AUTHORIZATION_POLICY, PEER_AUTHENTICATION)
+_KINDS = (
+    NAMESPACE,
+    NETWORK_POLICY,
+    AUTHORIZATION_POLICY,
+    PEER_AUTHENTICATION,
+    REQUEST_AUTHENTICATION,
+)
 
 
 class PodMetadata(NamedTuple):

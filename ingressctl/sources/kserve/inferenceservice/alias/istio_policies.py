@@ -8,11 +8,12 @@ from typing import NamedTuple
 
 from ingressctl.api.formats.mappings import get_list, get_mapping, get_text, list_items
 from ingressctl.api.refs import Kind, Raw, Ref, annotations_of, ref_of, without_status
-from ingressctl.core.kinds import AUTHORIZATION_POLICY, PEER_AUTHENTICATION
+from ingressctl.core.kinds import AUTHORIZATION_POLICY, PEER_AUTHENTICATION, REQUEST_AUTHENTICATION
 from ingressctl.core.projections import Bound, Projection
 from ingressctl.core.routing.istio_policy_index import IstioPolicyIndex
 from ingressctl.core.routing.network_policies import match_all, match_any, match_pods
 from ingressctl.core.routing.policy_index import Pods
+from ingressctl.core.routing.required_tokens import list_required_tokens
 from ingressctl.core.snapshot import Reader
 
 _UNCHANGED_FIELDS = {"methods", "notMethods", "paths", "notPaths", "ports", "notPorts"}
@@ -42,10 +43,11 @@ class _Effect(NamedTuple):
 
 
 def iter_restricting(calls: Calls, namespaces: Iterable[str], reader: Reader) -> Iterator[Ref]:
-    """Yield the AuthorizationPolicies in these namespaces that may deny some of the calls."""
+    """Yield the policies in these namespaces that may deny some calls, or require a token."""
     allowing: dict[bool, dict[Ref, bool]] = {}
-    find_effect = Bound(_find_effect, calls)
+    find_effect, find_login = Bound(_find_effect, calls), Bound(_find_login, calls)
     for namespace in dict.fromkeys(namespaces):
+        yield from _project(REQUEST_AUTHENTICATION, namespace, calls.pods, find_login, reader)
         for effect in _project(AUTHORIZATION_POLICY, namespace, calls.pods, find_effect, reader):
             if effect.is_allow:
                 allowing.setdefault(effect.is_at_waypoint, {})[effect.policy] = effect.matches_all
@@ -83,6 +85,17 @@ def _find_effect(policy: Raw, calls: Calls) -> _Effect | None:
     if matches is False or (is_alike and all(map(_ignores_caller, rules))):
         return None
     return effect
+
+
+def _find_login(policy: Raw, calls: Calls) -> Ref | None:
+    """Return a RequestAuthentication if it may require a token at a gateway or a waypoint.
+
+    The predictor's own sidecar asks for the token whether or not a call has passed the gateway.
+    """
+    if calls.is_passed_directly and not _list_targets(get_mapping(policy, "spec")):
+        return None
+    may_apply = _match_target(policy, calls) is not False
+    return ref_of(policy) if may_apply and list_required_tokens(policy) else None
 
 
 def iter_strict(pods: Pods, roots: Iterable[str], reader: Reader) -> Iterator[Ref]:

@@ -38,6 +38,11 @@ def allow(rule, namespace="ingressctl", **spec):
     return named("allow", istio_policy(namespace=namespace, rules=[rule], **spec))
 
 
+def require_token(namespace, **spec):
+    rules = [{"issuer": "https://id.example.com", "presence": "REQUIRED"}]
+    return istio_policy("RequestAuthentication", namespace, jwtRules=rules, **spec)
+
+
 def named(name, obj, **metadata):
     return {**obj, "metadata": {**obj["metadata"], "name": name, **metadata}}
 
@@ -72,6 +77,8 @@ def is_split(*objects, labels=None, provider="istio"):
         ([deny(to(notHosts=["shop.example.org"]))], False),
         ([deny(to(ports=["8081"], methods=["POST"]))], False),
         ([deny(FROM_TEAM)], False),
+        ([require_token("ingressctl")], False),
+        ([require_token("ingressctl", **target("Gateway", "public"))], True),
         ([deny({}, "istio-system", **target("GatewayClass", "istio"))], False),
         ([allow(to(hosts=["shop.example.org"]))], False),
         ([allow(to(ports=["8081"])), istio_policy(namespace="ingressctl")], True),
@@ -87,6 +94,8 @@ def test_a_policy_at_the_gateway_counts_if_it_may_deny_the_calls(policies, expec
         (SIDECARS, [deny(to(paths=["/admin"]), "team-a")], True),
         (SIDECARS, [deny(to(hosts=["iris-predictor*"]), "team-a")], False),
         (SIDECARS, [deny(FROM_TEAM, "team-a")], False),
+        (SIDECARS, [require_token("team-a")], True),
+        (WAYPOINT, [require_token("team-a", **target("Gateway", "waypoint"))], False),
         (SIDECARS, [deny({}, "team-a", **target("Service", "database"))], True),
         (SIDECARS, [istio_policy(), allow({}, "team-a")], True),
         (SIDECARS, [istio_policy(), istiod("other"), allow({}, "other")], False),

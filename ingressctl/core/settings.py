@@ -91,6 +91,8 @@ class Settings(Record, dict=True):
     """Whether the CLI has found a release that leaves the routes to KServe and adds no aliases."""
     kept_private: frozenset[Ref] = frozenset()
     """The services and graphs that the mass-change guard keeps closed after an upgrade."""
+    kept_private_parts: frozenset[Ref] = frozenset()
+    """The Knative Services that it keeps closed, and the services whose explainer it does."""
     rollout_gateways: tuple[str, ...] = ()
     """The Services (``namespace/name``) of Istio's or Kourier's gateways, if not the usual ones."""
     exported: frozenset[Ref] = frozenset()

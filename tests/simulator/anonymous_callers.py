@@ -91,3 +91,21 @@ def read_status(cluster, manifest):
 
 def read_reason(cluster, manifest, kind):
     return conditions.get_reason(read_status(cluster, manifest), kind)
+
+
+def list_explaining(cluster):
+    """Return the public requests that the explainer answers."""
+    public = [host for host in cluster.network.list_loaded_hosts() if host.endswith("example.com")]
+    return [
+        (host, path, headers)
+        for host in public
+        for path in (EXPLAIN, f"/serving/{NAMES.namespace}/m{EXPLAIN}")
+        for headers in ((), (("knative-serving-tag", "latest"),))
+        if is_explained(cluster, host, path, headers)
+    ]
+
+
+def is_explained(cluster, host, path=EXPLAIN, headers=()):
+    answers = cluster.network.send(host, path, headers)
+    reached = (item.caller or item.deployment for item in answers if item.status == 200)
+    return any("explainer" in workload.name for workload in reached)

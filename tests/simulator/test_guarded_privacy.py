@@ -15,6 +15,7 @@ from ingressctl.core.source import visibility_mistakes
 from ingressctl.reconcile.guard import baseline
 from ingressctl.reconcile.resources import rbac
 from tests import tiers
+from tests.access import builders
 from tests.kingress.builders import NAMESPACE, build
 from tests.simulator.anonymous_callers import (
     EXPOSED,
@@ -25,6 +26,7 @@ from tests.simulator.anonymous_callers import (
     build_service,
     deploy,
     is_open,
+    list_explaining,
     read_reason,
     read_status,
     start,
@@ -158,3 +160,79 @@ def test_a_service_that_0_13_closed_for_its_own_label_stays_closed():
         assert list_open_hosts(cluster) == []
         approve(cluster)
         assert is_open(cluster, "m")
+
+
+OWN_KEY = {"labels": {"kserve.example.com/visibility": "private"}}
+KINDS = (*MODES, "Service", "Route")
+PARTS = [
+    (part, setup, gateway)
+    for part in KINDS
+    for setup in ("alone", "beside")
+    for gateway in ("istio", "gateway_api", "envoy")
+]
+
+
+def build_part(part, sign=OWN_KEY, **fields):
+    """Return a Knative object with the sign, or a service in that mode whose explainer has it."""
+    if part in MODES:
+        return [build_service(part, spec={"explainer": sign}, explainer="e1", **fields)]
+    app = builders.knative_service(annotations={})
+    if part == "Service":
+        return [apply_merge_patch(app, {"metadata": sign})]
+    configuration = app | {"kind": "Configuration", "spec": {"template": app["spec"]["template"]}}
+    traffic = [{"configurationName": "app", "percent": 100}]
+    route = app | {"kind": "Route", "spec": {"traffic": traffic}}
+    return [configuration, apply_merge_patch(route, {"metadata": sign})]
+
+
+def is_part_open(cluster, part):
+    return bool(list_explaining(cluster) if part in MODES else list_open_hosts(cluster))
+
+
+@contextmanager
+def start_strictly(manifests, **options):
+    """Start a release that reads a visibility key under any domain."""
+    with ExitStack() as stack:
+        with mock.patch.object(visibility_mistakes, "_has_upstream_domain", return_value=True):
+            cluster = stack.enter_context(start(*manifests, **options))
+            cluster.crash()
+        yield cluster
+
+
+@pytest.mark.parametrize(("part", "setup", "gateway"), tiers.sample(PARTS, 3))
+def test_an_upgrade_opens_no_explainer_or_knative_service(part, setup, gateway):
+    with start_strictly(build_part(part), setup=setup, gateway=gateway) as cluster:
+        opened = [is_part_open(cluster, part)]
+        cluster.on_change = lambda: cluster.loop.call_soon(
+            lambda: opened.append(is_part_open(cluster, part))
+        )
+        with upgrade(cluster, is_lenient=False):
+            cluster.crash()
+            cluster.start()
+            cluster.run(30)
+            assert read_held(cluster)
+            assert not any(opened)
+            assert part not in MODES or is_open(cluster, "m")
+            approve(cluster)
+            assert is_part_open(cluster, part)
+
+
+@pytest.mark.parametrize("has_keys", [False, True], ids=["open", "keys"])
+@pytest.mark.parametrize(("part", "setup", "gateway"), tiers.sample(PARTS, 3))
+def test_an_upgrade_closes_none_that_was_public_with_such_a_key(part, setup, gateway, has_keys):
+    with start(*build_part(part, has_keys=has_keys), setup=setup, gateway=gateway) as cluster:
+        assert is_part_open(cluster, part)
+        with upgrade(cluster, is_lenient=False):
+            cluster.run(10)
+            assert (is_part_open(cluster, part), read_held(cluster)) == (True, "")
+
+
+@pytest.mark.parametrize("part", tiers.sample(KINDS, 2))
+@pytest.mark.parametrize("decision", [{}, PRIVATE], ids=["key removed", "private"])
+def test_their_owner_decides_without_an_approval_too(decision, part):
+    with start_strictly(build_part(part)) as cluster, upgrade(cluster, is_lenient=False):
+        cluster.run(10)
+        assert read_held(cluster)
+        deploy(cluster, *build_part(part, decision))
+        cluster.run(10)
+        assert (is_part_open(cluster, part), read_held(cluster)) == (not decision, "")

@@ -12,14 +12,15 @@ from tests.access import builders
 from tests.cli.cli_runner import run
 from tests.kingress.builders import build
 from tests.simulator.anonymous_callers import (
-    EXPLAIN,
     GATEWAYS,
     MODES,
     answers_at,
     build_service,
     deploy,
     format_host,
+    is_explained,
     is_open,
+    list_explaining,
     read_reason,
     read_status,
     start,
@@ -87,24 +88,6 @@ def test_a_knative_service_with_a_misspelled_label_is_closed():
         assert list_open_hosts(cluster) != []
         deploy(cluster, apply_merge_patch(app, {"metadata": {"labels": {KNATIVE_LABEL: "local"}}}))
         assert list_open_hosts(cluster) == []
-
-
-def list_explaining(cluster):
-    """Return the public requests that the explainer answers."""
-    public = [host for host in cluster.network.list_loaded_hosts() if host.endswith("example.com")]
-    return [
-        (host, path, headers)
-        for host in public
-        for path in (EXPLAIN, f"/serving/{NAMES.namespace}/m{EXPLAIN}")
-        for headers in ((), (("knative-serving-tag", "latest"),))
-        if is_explained(cluster, host, path, headers)
-    ]
-
-
-def is_explained(cluster, host, path=EXPLAIN, headers=()):
-    answers = cluster.network.send(host, path, headers)
-    reached = (item.caller or item.deployment for item in answers if item.status == 200)
-    return any("explainer" in workload.name for workload in reached)
 
 
 @pytest.mark.parametrize("gateway", GATEWAYS)

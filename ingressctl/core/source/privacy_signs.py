@@ -69,6 +69,8 @@ def select_label(obj: Raw, reader: Reader) -> str:
 
 def has_knative_sign(obj: Raw, reader: Reader) -> bool:
     """Return whether a Knative Service or Route that a user wrote has a mistaken label."""
+    if _has_kept_part(obj, reader):
+        return True
     holders = (get_mapping(obj, "metadata"), get_mapping(obj, "spec", "template", "metadata"))
     if not (reader.is_enabled(Switch.CLOSE_UNPROTECTED_HOSTS) and _may_have_sign(holders)):
         return False
@@ -82,8 +84,38 @@ def has_private_explainer(obj: Raw, reader: Reader) -> bool:
     explainer = get_mapping(obj, "spec", "explainer")
     if not (explainer and reader.is_enabled(Switch.CLOSE_UNPROTECTED_HOSTS)):
         return False
+    if _has_kept_part(obj, reader):
+        return True
     subject = LabeledObject(obj, KNATIVE_VISIBILITY)
     return _select_sign(visibility_mistakes.find_in(subject, "spec.explainer", reader)) is not None
+
+
+def has_any_visibility_key(obj: Raw) -> bool:
+    """Return whether an explainer or a Knative Service has such a key, under whatever domain.
+
+    A key that asks for public visibility does not count.
+    """
+    paths = [("metadata",), ("spec", "template", "metadata")]
+    if kind_of(obj) == INFERENCE_SERVICE:
+        paths = [("spec", "explainer")]
+    return any(
+        visibility_mistakes.has_visibility_name(str(key))
+        and str(value).strip().lower() not in visibility_mistakes.PUBLIC_VALUES
+        for path in paths
+        for field in ("labels", "annotations")
+        for key, value in get_mapping(obj, *path, field).items()
+    )
+
+
+def _has_kept_part(obj: Raw, reader: Reader) -> bool:
+    """Return whether the guard keeps an explainer or a Knative Service closed after an upgrade."""
+    kept = reader.settings.kept_private_parts
+    if not (kept and obj) or ref_of(obj) not in kept:
+        return False
+    is_exposed = (
+        get_text(obj, "metadata", "labels", KSERVE_VISIBILITY) == visibility_mistakes.EXPOSED
+    )
+    return has_any_visibility_key(obj) and not is_exposed
 
 
 def find_ignored_authentication(obj: Raw, reader: Reader) -> Finding | None:

@@ -112,7 +112,8 @@ class Protector:
         if self._closed and (kept := self._closed.keep(obj, step, reconcile, now)):
             is_source = step.ref.group_kind in pipeline.SOURCES
             names = recovery.list_upcoming_hosts(obj, self._current) if is_source else []
-            return Protection(kept, frozenset(names), is_closed=True)
+            opened = names or _list_desired_hosts(step) - _list_desired_hosts(kept)
+            return Protection(kept, frozenset(opened), is_closed=True)
         if step.ref.group_kind == ROUTE.identity:
             return self._protect_knative_route(obj, step, reconcile, now)
         if step.ref.group_kind == ingresses.KIND:

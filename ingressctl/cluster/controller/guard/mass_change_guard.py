@@ -133,7 +133,7 @@ class MassChangeGuard(BackgroundTask):
             return step
         review.missing_gateways |= protection.missing
         if protection.is_closed:
-            review.closed.add(step.ref)
+            review.closed.add(self._find_service(step.ref))
         review.protected[step.ref] = min(protection.hosts, default="")
         lookups = dict.fromkeys((*step.lookups, *protection.step.lookups))
         return replace(protection.step, lookups=tuple(lookups))

@@ -319,11 +319,13 @@ def _is_ended_tag(call, before, after):
 
 
 def _is_idle_tag(call, before, after):
-    """The tag header selected no version before, so its refusal replaces a wrong answer."""
+    """The tag header selected no version before, or only the one that got all traffic anyway."""
     old, new = before.repository.main, after.repository.main
     tag = dict(call.headers).get(TAG_HEADER)
-    has_versions = old.canary and not old.is_rolled_out
-    is_version = has_versions and (old.mode == "Knative" or tag in ("stable", old.canary.name))
+    is_version = old.canary and (old.mode == "Knative" or tag in ("stable", old.canary.name))
+    untagged = before.responses.get(Call(call.host))
+    if untagged and untagged.authorized.versions == before.responses[call].authorized.versions:
+        is_version = False
     return bool(tag and new.has_tags and not (old.has_tags and is_version))
 
 

@@ -26,7 +26,7 @@ from benchmarks.output import print_figures
 from benchmarks.serving import bare_pod, services, stacks
 from benchmarks.serving.measurements import LOAD_SECONDS, SETTLE_SECONDS, Figures
 from benchmarks.serving.stacks import Images, Stack
-from e2e.bed import go_build, http_checks, poll, programs
+from e2e.bed import go_build, go_modules, http_checks, poll, preparation, programs
 from e2e.knative import client
 from e2e.node.images import builder, catalog
 from e2e.node.node import Node
@@ -86,6 +86,7 @@ class _Start(NamedTuple):
 def ensure_images() -> Images:
     """Build the images of the model and of Knative. Raises UnavailableError."""
     catalog.ensure_all()
+    preparation.download_modules(go_modules.KNATIVE)  # the node has no link to the outside
     builder.ensure_image(
         IMAGE, catalog.HERE / "model.Containerfile", {"model.py": HERE / "model.py"}
     )

@@ -27,6 +27,7 @@ ISTIO_API = SELECTED["istio-api"].go_module
 KNATIVE_CACHING = SELECTED["knative-caching"].go_module
 KNATIVE_NETWORKING = SELECTED["knative-networking"].go_module
 KNATIVE_SERVING = SELECTED["knative"].go_module
+KNATIVE = (KNATIVE_SERVING, KNATIVE_NETWORKING, KNATIVE_CACHING)
 OPENSHIFT_API = SELECTED["openshift-api"].go_module
 PROMETHEUS_OPERATOR = SELECTED["prometheus-operator"].go_module
 TRAEFIK = SELECTED["traefik-api"].go_module

@@ -9,10 +9,7 @@ from e2e.llama import files as llama_files
 from e2e.node.images import catalog as images
 from e2e.pods.images import kserve_home
 
-_MAIN_MODULES = (
-    *(go_modules.GATEWAY_API, go_modules.ISTIO_API),
-    *(go_modules.KNATIVE_SERVING, go_modules.KNATIVE_NETWORKING, go_modules.KNATIVE_CACHING),
-)
+_MAIN_MODULES = (go_modules.GATEWAY_API, go_modules.ISTIO_API, *go_modules.KNATIVE)
 
 
 def prepare_main() -> None:

@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING, Literal
 
 from ingressctl.api.annotations import keys
 from ingressctl.api.formats.mappings import group_by
+from ingressctl.api.formats.network import urls
 from ingressctl.api.records import Record, replace
 from ingressctl.api.refs import Ref, annotations_of, ref_of
 from ingressctl.core import finding_facts
@@ -113,11 +114,11 @@ def drop_webhook_duplicates(findings: tuple[Finding, ...]) -> Iterator[Finding]:
 
 def merge_copies(findings: Iterable[Finding]) -> tuple[Finding, ...]:
     """Return each finding once, with the failed URLs of all its copies."""
-    urls: dict[Finding, frozenset[str]] = {}
+    failed: dict[Finding, frozenset[str]] = {}
     for finding in findings:
         key = replace(finding, failed_urls=frozenset()) if finding.failed_urls else finding
-        urls[key] = finding.failed_urls.union(urls.get(key, ()))
-    return tuple(replace(key, failed_urls=found) if found else key for key, found in urls.items())
+        failed[key] = finding.failed_urls.union(failed.get(key, ()))
+    return tuple(replace(key, failed_urls=found) if found else key for key, found in failed.items())
 
 
 def add_origins(findings: Iterable[Finding], origins: Mapping[Ref, Origin]) -> tuple[Finding, ...]:
@@ -238,6 +239,7 @@ def _get_identity(finding: Finding) -> Finding:
 
     A problem stays the same if it moves to another line, or an upgrade changes its remedy.
     The open hosts of a restricted service are compared as URLs, so that closing one passes.
+    One finding stands for all exposing paths of a host, whichever it names.
     A client that a policy keeps from a model is kept from it whichever component it reaches first.
     A backend stays missing when the files come to show why.
     """
@@ -245,6 +247,8 @@ def _get_identity(finding: Finding) -> Finding:
         finding = finding.with_args(protected="", open="")
     elif finding.code == codes.PRIVATE_SERVICE_STAYS_PUBLIC:
         finding = finding.with_args(urls="")
+    elif url := finding_facts.EXPOSING_URL.read(finding):
+        finding = finding.with_args(url=urls.get_host(url) or url)
     elif backend := finding_facts.BLOCKED_BACKEND.read(finding):
         finding = finding.with_args(backend=_COMPONENT_SUFFIX.sub("", backend))
     elif finding_facts.IS_BACKEND_ABSENT.read(finding):

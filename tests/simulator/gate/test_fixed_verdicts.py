@@ -58,6 +58,15 @@ def test_a_policy_that_admits_an_old_way_to_a_private_model_fails(setup, way, tm
     assert (done.code, "caused by IC3602" in done.out) == (1, True), done.out
 
 
+@pytest.mark.parametrize(("old", "new", "code"), [(1, 2, 0), (2, 1, 1)])
+def test_another_rule_to_a_private_model_fails_only_if_it_exposes_more(old, new, code, tmp_path):
+    private = build("beside", GATEWAY_API, "Standard", is_private=True)
+    rules = [Rule(HOSTS[0], MATCHES[index], "m-predictor") for index in (old, new)]
+    before, after = (replace(private, rules=tuple(rules[:count])) for count in (1, 2))
+    done = measurement.check_commit(before, after, tmp_path, "beside")
+    assert done.code == code, done.out
+
+
 def test_a_component_that_kserve_keeps_public_fails_unless_it_is_reverted(tmp_path):
     plain = build("kserve", ISTIO, "Knative")
     explained = edit(plain, explainer="e1")

@@ -8,9 +8,10 @@ import pytest
 from ingressctl.api.refs import annotations_of, ref_of, version_of
 from ingressctl.cluster.controller.probes.gateway_probe import GatewayProber
 from ingressctl.core import waits
+from ingressctl.core.kinds import DEPLOYMENT
 from ingressctl.core.routing.alias_service import MOVED_AT
 from ingressctl.core.status import conditions
-from ingressctl.reconcile.writes import progress
+from ingressctl.reconcile.writes import own_writes, progress
 from tests import tiers
 from tests.simulator import crowded_namespace as crowd
 from tests.simulator import installations
@@ -67,6 +68,20 @@ def test_the_status_that_ends_a_change_causes_no_reconcile(installation):
         cluster.api.set_status(stored, reverted, "another")
         cluster.settle()
         assert progress.is_served(cluster.get(stored))
+
+
+def test_a_new_service_waits_for_the_reports_on_the_objects_that_it_creates(monkeypatch):
+    service = crowd.build_service("plain", canary=[])
+    with Cluster(installations.GATEWAY_API) as cluster:
+        cluster.apply(*PREREQUISITES)
+        cluster.settle()
+        monkeypatch.setattr(cluster.api, "set_status", lambda *_: None)
+        cluster.apply(service)
+        cluster.run(own_writes.REPORT_SECONDS - 1)
+        assert cluster.api.list_kind(DEPLOYMENT)
+        assert cluster.reconciled[ref_of(service)] < int(version_of(cluster.get(service)))
+        cluster.run(2)
+        assert cluster.reconciled[ref_of(service)] == int(version_of(cluster.get(service)))
 
 
 def draw_pods(rng):

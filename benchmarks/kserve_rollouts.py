@@ -8,6 +8,7 @@ rollout, whose canary is then aborted or fails.
 
 import asyncio
 import json
+import re
 import statistics
 import sys
 import time
@@ -145,7 +146,8 @@ def _is_at_rest(service: Raw) -> bool:
 def _count_writes(controller: Controller) -> float:
     lines = controller.metrics().splitlines()
     requests = (line for line in lines if line.startswith("rest_client_requests_total"))
-    return sum(float(line.split()[-1]) for line in requests if 'method="GET"' not in line)
+    writes = (line for line in requests if not re.search('method="(GET|watch)"', line))
+    return sum(float(line.split()[-1]) for line in writes)
 
 
 async def _measure_updates(client: RestClient, size: int) -> dict[str, float]:

@@ -24,6 +24,7 @@ from ingressctl.core.kinds import (
     Resource,
 )
 from ingressctl.core.provider import Provider, get_traits
+from ingressctl.core.routing import alias_service
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Snapshot
 from ingressctl.core.source.interface import Reconcile
@@ -205,7 +206,7 @@ def build_admission_config(
     policies = (
         kind for item in config.providers.values() for kind in get_traits(item).policy_kinds
     )
-    listed = frozenset((*rbac.IN_CLUSTER_SPLIT, *policies, GATEWAY, ISTIO_GATEWAY, SERVICE))
+    listed = frozenset((*alias_service.POLICY_KINDS, *policies, GATEWAY, ISTIO_GATEWAY, SERVICE))
     return AdmissionConfig(
         options=options,
         settings=replace(config.settings, listed=listed),

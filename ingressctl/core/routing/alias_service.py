@@ -8,7 +8,14 @@ from ingressctl.api.formats.mappings import get_text, omit_keys
 from ingressctl.api.kserve.derived_names import ALIAS_SUFFIX, CLUSTER_IP_SUFFIX
 from ingressctl.api.refs import Owner, Raw, Ref, annotations_of, is_alias, ref_of
 from ingressctl.core.drift import managed_fields
-from ingressctl.core.kinds import SERVICE
+from ingressctl.core.kinds import (
+    AUTHORIZATION_POLICY,
+    NAMESPACE,
+    NETWORK_POLICY,
+    PEER_AUTHENTICATION,
+    REQUEST_AUTHENTICATION,
+    SERVICE,
+)
 from ingressctl.core.model import Route
 from ingressctl.core.snapshot import Kind
 
@@ -21,6 +28,15 @@ MOVED_AT = "ingressctl.dev/moved-at"
 RECORDS = (PROBE_RESULT, TESTED_GATEWAY, MOVED_AT)
 RELEASED = "ingressctl.dev/released"
 """Set by an uninstall, so that the controller takes an alias off its gateway before it ends."""
+
+POLICY_KINDS = (
+    NAMESPACE,
+    NETWORK_POLICY,
+    AUTHORIZATION_POLICY,
+    PEER_AUTHENTICATION,
+    REQUEST_AUTHENTICATION,
+)
+"""They show which callers are in a mesh, and which policies a service's alias would bypass."""
 
 
 def build(route: Route) -> dict[str, Any]:

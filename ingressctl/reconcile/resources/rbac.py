@@ -14,18 +14,13 @@ from ingressctl.api.knative.ingresses import CLASS_SUFFIX
 from ingressctl.api.kserve import inferencegraphs, inferenceservices
 from ingressctl.api.records import Record, replace
 from ingressctl.core.kinds import (
-    AUTHORIZATION_POLICY,
     CONFIG_MAP,
     DEPLOYMENT,
     HPA,
     HTTP_ROUTE,
     KNATIVE_ROUTE,
     KNATIVE_SERVICE,
-    NAMESPACE,
-    NETWORK_POLICY,
     OPENSHIFT_ROUTE,
-    PEER_AUTHENTICATION,
-    REQUEST_AUTHENTICATION,
     SCALED_OBJECT,
     SERVICE,
     VIRTUAL_SERVICE,
@@ -133,15 +128,6 @@ def _allow_write(kind: Kind, *when: Feature) -> PolicyRule:
     return permissions.allow_write(kinds.BY_IDENTITY[kind], *when)
 
 
-IN_CLUSTER_SPLIT = (
-    NAMESPACE,
-    NETWORK_POLICY,
-    AUTHORIZATION_POLICY,
-    PEER_AUTHENTICATION,
-    REQUEST_AUTHENTICATION,
-)
-"""They show which callers are in a mesh, and which policies a service's alias would bypass."""
-
 BASE = Role(
     "base",
     "everywhere",
@@ -222,7 +208,7 @@ KSERVE_ALIASES = Role(
     "aliases",
     "everywhere",
     (
-        *map(_allow_read, (DEPLOYMENT, inferencegraphs.KIND, *IN_CLUSTER_SPLIT)),
+        *map(_allow_read, (DEPLOYMENT, inferencegraphs.KIND, *alias_service.POLICY_KINDS)),
         *(
             replace(_allow_write(kind), verbs=("patch",))  # for replacing the callers' pods
             for kind in (inferenceservices.KIND, inferencegraphs.KIND)
@@ -321,7 +307,9 @@ def build_provider_role(provider: ProviderInfo) -> Role:
     traits = get_traits(provider)
     read_kinds = (*provider.kinds, *traits.extra_reads, *traits.policy_kinds)
     read = [_allow_read(kind) for kind in read_kinds if kind != SERVICE]  # BASE covers these
-    read += (_allow_read(kind, OBJECTS) for kind in IN_CLUSTER_SPLIT if traits.in_cluster_split)
+    read += (
+        _allow_read(kind, OBJECTS) for kind in alias_service.POLICY_KINDS if traits.in_cluster_split
+    )
     read += (_allow_read(kind, MOVES) for kind in traits.gateway_kinds if kind not in read_kinds)
     return Role(
         f"provider-{provider.name.replace('_', '-')}",

@@ -9,6 +9,7 @@ import pytest
 from ingressctl.api.refs import Ref, ref_of
 from ingressctl.cli import plugins
 from ingressctl.core.provider import get_traits
+from ingressctl.core.routing import alias_service
 from ingressctl.core.settings import Part, Settings
 from ingressctl.core.snapshot import Kind
 from ingressctl.core.source.permissions import READ
@@ -114,7 +115,7 @@ def looked_at(provider: str, write: frozenset[Part]) -> Iterator[Kind]:
     yield from (kind for kind, source in registry.BY_KIND.items() if not source.feature)
     yield from get_traits(PROVIDERS[provider]).policy_kinds  # only a live controller waits for them
     if get_traits(PROVIDERS[provider]).in_cluster_split:  # these worlds have no local gateway
-        yield from rbac.IN_CLUSTER_SPLIT
+        yield from alias_service.POLICY_KINDS
     if provider == "envoy":
         yield service_discovery.ENDPOINT_SLICE
     for step in steps(provider, write):

@@ -36,16 +36,12 @@ from ingressctl.core.access.controller_annotations import list_protective
 from ingressctl.core.kinds import (
     AUTHORIZATION_POLICY,
     DEPLOYMENT,
-    NAMESPACE,
-    NETWORK_POLICY,
-    PEER_AUTHENTICATION,
-    REQUEST_AUTHENTICATION,
     SERVICE,
 )
 from ingressctl.core.missing_objects import gaps
 from ingressctl.core.model import HostGroup, Route
 from ingressctl.core.provider_support.installed import find_traits
-from ingressctl.core.routing import mesh_proxies, network_policies
+from ingressctl.core.routing import alias_service, mesh_proxies, network_policies
 from ingressctl.core.routing.network_policies import Verdict
 from ingressctl.core.routing.policy_index import Pods, Port
 from ingressctl.core.routing.service_protocols import list_ports
@@ -71,13 +67,6 @@ CONSENT = "gateway"
 GIVE_CONSENT = (
     "if every client of that gateway may call the predictor, and its policies admit these calls, "
     f'annotate the service with {SPLIT_IN_CLUSTER}: "{CONSENT}"'
-)
-_KINDS = (
-    NAMESPACE,
-    NETWORK_POLICY,
-    AUTHORIZATION_POLICY,
-    PEER_AUTHENTICATION,
-    REQUEST_AUTHENTICATION,
 )
 
 
@@ -306,7 +295,7 @@ def _find_unreadable(service: InferenceService, gateway: LocalGateway, reader: R
     for home in sorted(homes):
         if gaps.is_unwatched(home, reader):
             return f"the controller does not watch the policies in namespace {home}"
-    for kind, home in product(sorted(_KINDS), homes):
+    for kind, home in product(sorted(alias_service.POLICY_KINDS), homes):
         if gaps.is_unreadable(kind, home, reader):
             return f"the controller cannot list objects of the kind {kind[1]}"
     return ""

@@ -67,8 +67,8 @@ class ClosedHosts:
         """
         view, closed = self._view, self._view.settings.kept_private
         parts = view.settings.kept_private_parts
-        is_other = step.ref.group_kind == INFERENCE_SERVICE and step.ref not in closed | parts
-        if not (closed or parts) or is_other:
+        is_kept = step.ref in closed or step.ref in parts
+        if not (closed or parts) or (step.ref.group_kind == INFERENCE_SERVICE and not is_kept):
             return None
         reader = Reader(self._cache, self._settings, providers=self._providers)
         is_decided = step.served.is_restricted or cluster_local.is_marked_exposed(obj)

@@ -77,7 +77,7 @@ def test_a_new_service_waits_for_the_reports_on_the_objects_that_it_creates(monk
         cluster.settle()
         monkeypatch.setattr(cluster.api, "set_status", lambda *_: None)
         cluster.apply(service)
-        cluster.run(own_writes.REPORT_SECONDS - 1)
+        cluster.run(own_writes.CHILD_STATUS_TIMEOUT_SECONDS - 1)
         assert cluster.api.list_kind(DEPLOYMENT)
         assert cluster.reconciled[ref_of(service)] < int(version_of(cluster.get(service)))
         cluster.run(2)

@@ -100,8 +100,8 @@ class ClusterCache:
         """Called for each object that appears after the initial sync."""
         self.handle_progress: Callable[[Ref], None] = lambda ref: enqueue(ref, Priority.CHANGE)
         """Enqueues an object for its own new status, or for a child's creation or new status."""
-        self.writing: set[Ref] = set()
-        """The owners that are not enqueued for new children or for their next status."""
+        self.ignores_own_writes: set[Ref] = set()
+        """The owners that are being written, and whose new children and status enqueue nothing."""
         self.secret_users: Counter[Ref] = Counter()
         """The reference count of each Secret in use. The data of the others is not cached."""
 
@@ -374,14 +374,14 @@ class ClusterCache:
         if ref.group_kind in self._sources:
             if not is_status_update:
                 self._enqueue(ref, _classify_change(before, after))
-            elif ref not in self.writing:
+            elif ref not in self.ignores_own_writes:
                 self.handle_progress(ref)
-            self.writing.discard(ref)
+            self.ignores_own_writes.discard(ref)
         self._observer.handle_change(ref)
         dependents = {
             dependent for dependent in affected if isinstance(dependent, Ref) and dependent != ref
         }
-        if before is None and after is not None and after.controller in self.writing:
+        if before is None and after is not None and after.controller in self.ignores_own_writes:
             dependents.discard(after.controller)
         is_progress = before is None or is_status_update
         self._enqueue_dependents(dependents, after.controller if after and is_progress else None)

@@ -377,18 +377,18 @@ class Controller:
     async def _execute(self, ref: Ref, obj: Raw, plan: planner.WritePlan) -> WriteResult:
         """Execute a plan. If a host may still be open afterwards, retry without a long backoff."""
         self._conflicts.observe_config(version_of(self.cache.store.get(self._config) or {}))
-        if own_writes.awaits_report(obj, plan):
-            self.cache.writing.add(ref)
-            self.queue.add_after(ref, own_writes.REPORT_SECONDS)
-        elif own_writes.is_report(obj, plan):
-            self.cache.writing.add(ref)
+        if own_writes.waits_for_child_status(obj, plan):
+            self.cache.ignores_own_writes.add(ref)
+            self.queue.add_after(ref, own_writes.CHILD_STATUS_TIMEOUT_SECONDS)
+        elif own_writes.is_readiness_update(obj, plan):
+            self.cache.ignores_own_writes.add(ref)
         is_written = False
         try:
             write_result = await self._writer.execute(plan, obj, bulk=self.queue.is_bulk(ref))
             is_written = not write_result.refused
             return write_result
         finally:
-            self.cache.writing.discard(ref)
+            self.cache.ignores_own_writes.discard(ref)
             if plan.revokes_access and not is_written:
                 self.queue.add_after(ref, CLOSING_RETRY_SECONDS)
 

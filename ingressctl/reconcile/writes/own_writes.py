@@ -3,8 +3,8 @@
 Each write normally causes a reconcile, because the next step may follow from it, as from a
 rollout's progress. These frequent ones do not:
 
-- A new service creates a Deployment or an HTTPRoute. That object's controller will report on it,
-  which causes the reconcile.
+- A new service creates a Deployment or an HTTPRoute. That object's controller will write its
+  status, which causes the reconcile.
 - A new service reports its first URLs, and waits for the gateway. A timer ends that wait.
 - The routes have settled, so that the service becomes Ready, or its update is over.
 """
@@ -20,11 +20,11 @@ from ingressctl.core.status import conditions, route_status
 from ingressctl.reconcile.writes import progress
 from ingressctl.reconcile.writes.write_plan import WritePlan
 
-REPORT_SECONDS = 30.0
-"""The time after which a service is reconciled although nothing has reported on its new objects."""
+CHILD_STATUS_TIMEOUT_SECONDS = 30.0
+"""The time after which a service is reconciled although its new objects have no status."""
 
 
-def awaits_report(obj: Raw, plan: WritePlan) -> bool:
+def waits_for_child_status(obj: Raw, plan: WritePlan) -> bool:
     """Return whether the plan only creates a new service's objects, one of which gets a status."""
     applies = [apply for stage in plan.stages for apply in stage]
     if not _is_eligible(obj) or "url" in get_mapping(obj, "status") or plan.revokes_access:
@@ -35,7 +35,7 @@ def awaits_report(obj: Raw, plan: WritePlan) -> bool:
     return any(not apply.is_optional for apply in reported)
 
 
-def is_report(obj: Raw, plan: WritePlan) -> bool:
+def is_readiness_update(obj: Raw, plan: WritePlan) -> bool:
     """Return whether the plan only writes the first URLs, or the end of a change."""
     if plan.status is None or not plan.without_status().is_empty or not _is_eligible(obj):
         return False

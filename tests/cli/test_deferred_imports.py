@@ -2,6 +2,7 @@
 
 import ast
 import json
+import pkgutil
 import subprocess
 import sys
 from fnmatch import fnmatch
@@ -73,6 +74,26 @@ def test_the_controller_skips_what_only_some_installations_use():
     assert "cluster.controller.manager" in modules
     for pattern in UNUSED_BY_CONTROLLER:
         assert not [name for name in modules if fnmatch(name, pattern)]
+
+
+def test_every_deferred_function_can_be_loaded():
+    """A server imports one only when it first calls it."""
+    names = set()
+    for path in (ROOT / "ingressctl").rglob("*.py"):
+        text, modules = path.read_text(), {}
+        nodes = list(ast.walk(ast.parse(text))) if "DeferredModule(" in text else []
+        for node in nodes:
+            match node:
+                case ast.Assign([target], ast.Call(ast.Name("DeferredModule"), [module])):
+                    modules[target.id] = module.value
+        for node in nodes:
+            match node:
+                case ast.Attribute(ast.Name(name), function) if name in modules:
+                    names.add(f"{modules[name]}:{function}")
+    assert [name for name in sorted(names) if not callable(pkgutil.resolve_name(name))] == []
+    loaded = {name.partition(":")[0] for name in names}
+    assert "ingressctl.sources.knative.revision.reconcile" in loaded
+    assert "ingressctl.sources.kserve.pods.mutator" in loaded
 
 
 def test_the_checkers_see_the_module_that_is_deferred():

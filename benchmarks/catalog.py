@@ -623,6 +623,8 @@ BENCHMARKS = (
                 ("edit_p50_ms", "edit to route, p50", "ms"),
                 ("edit_cpu_ms", "edit to route, CPU", "ms"),
                 ("peak_mib", "peak memory", "MiB"),
+                ("empty_cpu", "the floor, a start on the empty cluster: CPU", "s"),
+                ("empty_mib", "that start: memory", "MiB"),
             )
             for row in ((key, label, unit, ""), (f"{key}_to_kserve", "the same / KServe", "", ""))
         ),

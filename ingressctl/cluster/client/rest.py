@@ -37,7 +37,8 @@ from ingressctl.cluster.client.connection import (
 from ingressctl.cluster.client.kubeconfig.errors import KubeconfigError
 from ingressctl.core.kinds import Resource
 
-PAGE_SIZE = 500
+PAGE_SIZE = 250
+"""All kinds are listed at once, and the memory of their pages stays with the process."""
 APPLY_PATCH = "application/apply-patch+yaml"
 MERGE_PATCH = "application/merge-patch+json"
 JSON = "application/json"

@@ -5,6 +5,8 @@ owner, and other managers' keys are preserved. To save memory, the object store 
 the managedFields list with a JSON digest. The functions here accept both forms.
 """
 
+import re
+import sys
 from collections.abc import Callable, Iterable
 from datetime import datetime
 
@@ -27,6 +29,7 @@ _DEFAULT_MANAGER = "manager"
 
 MERGED = ("labels", "annotations")
 
+_TIME_OR_OWNER = re.compile(r'("time":"[^"]*"|"k:\{\\"uid[^}]*)')
 
 _NO_FIELDS = msgspec.Raw(b"{}")
 
@@ -213,6 +216,11 @@ def compact(obj: Raw) -> Raw:
 def build_digest(text: bytes | str) -> str:
     """Reduce JSON-encoded managedFields to the parts that this module reads."""
     return msgspec.json.encode(_parse_entries(text)).decode()
+
+
+def build_shared_digest(text: bytes) -> tuple[str, ...]:
+    """Return the digest in interned parts. Similar objects differ only in times and owners."""
+    return tuple(map(sys.intern, _TIME_OR_OWNER.split(build_digest(text))))
 
 
 def _read_entries(obj: Raw) -> tuple[_ManagedFieldsEntry, ...]:

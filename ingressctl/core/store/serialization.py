@@ -36,8 +36,8 @@ _MANAGED = b'"managedFields":'
 class SerializedObject(Value, frozen=True):
     """An object as JSON, with its resourceVersion (`version`) and controlling owner.
 
-    `text` may lack apiVersion and kind, as list items do. `managers` is the managedFields digest,
-    or "" if managedFields were left in `text`.
+    `text` may lack apiVersion and kind, as list items do. `managers` has the parts of the
+    managedFields digest, or none if managedFields were left in `text`.
     """
 
     ref: Ref
@@ -45,8 +45,8 @@ class SerializedObject(Value, frozen=True):
     version: str
     uid: str
     controller: Ref | None
-    text: bytes
-    managers: str = ""
+    text: bytes | str
+    managers: tuple[str, ...] = ()
 
     def decode(self) -> Raw:
         """Decode the JSON into a new dictionary."""
@@ -54,7 +54,7 @@ class SerializedObject(Value, frozen=True):
         if "kind" not in obj:
             obj["apiVersion"], obj["kind"] = self.api_version, self.ref.kind
         if self.managers:
-            obj["metadata"]["managedFields"] = self.managers
+            obj["metadata"]["managedFields"] = "".join(self.managers)
         return obj
 
 
@@ -124,8 +124,8 @@ class ObjectScanner:
             meta.resourceVersion,
             meta.uid or "",
             _find_controller(meta, namespace),
-            text,
-            managed_fields.build_digest(fields) if fields else "",
+            _share(text),
+            managed_fields.build_shared_digest(fields) if fields else (),
         )
 
 
@@ -145,6 +145,11 @@ def _strip_managed_fields(fields: bytes, text: bytes) -> bytes:
     if not fields or not text.startswith(fields, start):
         return text
     return b"null".join((text[:start], text[start + len(fields) :]))
+
+
+def _share(text: bytes) -> bytes | str:
+    """Intern ASCII JSON, so that the controller's cache and the webhook's hold one copy of it."""
+    return sys.intern(text.decode()) if text.isascii() else text
 
 
 def _may_be_too_deep(text: bytes) -> bool:

@@ -11,7 +11,7 @@ import orjson
 import pytest
 import yaml
 
-from ingressctl.api.refs import Raw, controller_ref
+from ingressctl.api.refs import Raw, controller_of, controller_ref
 from ingressctl.core.settings import Settings
 from ingressctl.core.store import serialization
 from ingressctl.core.store.serialization import ObjectScanner, SerializedObject
@@ -47,7 +47,30 @@ def test_real_objects_take_the_fast_path(plural: str) -> None:
     assert stored(plural)
     for obj in stored(plural):
         check(pack(obj), obj)
-        assert b"fieldsV1" not in pack(obj).text
+        assert "fieldsV1" not in str(pack(obj).text)
+
+
+def test_two_caches_share_the_text_of_an_object() -> None:
+    obj = stored("services")[0]
+    assert pack(obj).text is pack(obj).text
+
+
+def test_similar_objects_share_their_field_sets() -> None:
+    obj = stored("deployments")[0]
+    owner, time = controller_of(obj)["uid"], obj["metadata"]["managedFields"][0]["time"]
+    other = orjson.loads(
+        json.dumps(obj).replace(owner, "other").replace(time, "2020-01-01T00:00:00Z")
+    )
+    first, second = pack(obj), pack(other)
+    check(second, other)
+    own = (new for old, new in zip(first.managers, second.managers, strict=True) if old is not new)
+    assert 0 < len("".join(own)) < len("".join(second.managers)) / 10
+
+
+def test_text_beyond_ascii_is_kept() -> None:
+    obj = copy.deepcopy(stored("services")[0])
+    obj["metadata"]["annotations"] = {"note": "模型 é"}
+    check(pack(obj), obj)
 
 
 @pytest.mark.parametrize("plural", KINDS)

@@ -100,8 +100,11 @@ class ClusterCache:
         """Called for each object that appears after the initial sync."""
         self.handle_progress: Callable[[Ref], None] = lambda ref: enqueue(ref, Priority.CHANGE)
         """Enqueues an object for its own new status, or for a child's creation or new status."""
-        self.ignores_own_writes: set[Ref] = set()
-        """The owners that are being written, and whose new children and status enqueue nothing."""
+        self.ignores_own_writes: dict[Ref, bool] = {}
+        """The owners that are being written, and whose new children enqueue nothing.
+
+        The value says whether their status is written too. If so, one new status is ignored.
+        """
         self.secret_users: Counter[Ref] = Counter()
         """The reference count of each Secret in use. The data of the others is not cached."""
 
@@ -372,11 +375,11 @@ class ClusterCache:
             self.handle_creation(after)
         is_status_update = serialization.is_status_update(before, after)
         if ref.group_kind in self._sources:
+            expects_status = self.ignores_own_writes.pop(ref, False)
             if not is_status_update:
                 self._enqueue(ref, _classify_change(before, after))
-            elif ref not in self.ignores_own_writes:
+            elif not expects_status:
                 self.handle_progress(ref)
-            self.ignores_own_writes.discard(ref)
         self._observer.handle_change(ref)
         dependents = {
             dependent for dependent in affected if isinstance(dependent, Ref) and dependent != ref

@@ -378,17 +378,17 @@ class Controller:
         """Execute a plan. If a host may still be open afterwards, retry without a long backoff."""
         self._conflicts.observe_config(version_of(self.cache.store.get(self._config) or {}))
         if own_writes.waits_for_child_status(obj, plan):
-            self.cache.ignores_own_writes.add(ref)
+            self.cache.ignores_own_writes[ref] = plan.status is not None
             self.queue.add_after(ref, own_writes.CHILD_STATUS_TIMEOUT_SECONDS)
         elif own_writes.is_readiness_update(obj, plan):
-            self.cache.ignores_own_writes.add(ref)
+            self.cache.ignores_own_writes[ref] = True
         is_written = False
         try:
             write_result = await self._writer.execute(plan, obj, bulk=self.queue.is_bulk(ref))
             is_written = not write_result.refused
             return write_result
         finally:
-            self.cache.ignores_own_writes.discard(ref)
+            self.cache.ignores_own_writes.pop(ref, None)
             if plan.revokes_access and not is_written:
                 self.queue.add_after(ref, CLOSING_RETRY_SECONDS)
 

@@ -383,3 +383,13 @@ def test_all_is_known_only_when_every_namespace_is_listed(
             follower.namespace = namespace
             cache.state(follower, state, "")
     assert cache.has_complete_lists((ISVC.identity, ROUTE.identity)) is known
+
+
+@pytest.mark.parametrize("writes_status", [True, False])
+async def test_a_new_status_is_ignored_only_in_place_of_our_own(writes_status: bool) -> None:
+    observer, service = Observer(), builders.service("iris")
+    cache = await start_cache(observer, versioned(service, 1))
+    cache.ignores_own_writes[ref_of(service)] = writes_status
+    for version in (2, 3):
+        cache.put(versioned({**service, "status": {"observedGeneration": version}}, version))
+    assert len(observer.woken) == (1 if writes_status else 2)

@@ -113,10 +113,12 @@ class Callers:
                 self._bed.kubectl("delete", kind, "--all", "-n", self._namespace)
         assert [item for traffic in self._traffic.values() for item in traffic.failures][:10] == []
 
-    def forget_failures(self) -> None:
-        """Excuse the requests that have failed so far."""
+    def take_failures(self) -> list[str]:
+        """Return the requests that have failed so far, which `serve` then leaves to the test."""
+        taken = [str(item) for traffic in self._traffic.values() for item in traffic.failures]
         for traffic in self._traffic.values():
             traffic.failures.clear()
+        return taken
 
     async def run(self, command: str) -> str:
         """Run a command for each service, which it names as $name."""

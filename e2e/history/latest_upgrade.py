@@ -9,6 +9,8 @@ import contextlib
 import json
 from collections.abc import Iterator, Sequence
 
+import pytest
+
 from e2e import terminal
 from e2e.addons import chart
 from e2e.bed import poll
@@ -36,9 +38,11 @@ async def check(bed: Bed, shell: Terminal, callers: Callers, teams: Sequence[Tea
                 await group.add_canaries(0)
                 await group.move_callers()
                 await _set_share(group, 30)
-            await _fall_back(cut_off)
+            lost = await _fall_back(cut_off)
             async with callers.send_tagged(), callers.watch_closed_hosts():
                 await _upgrade_and_roll_back(bed, shell, callers, cut_off, teams)
+    if lost:
+        pytest.xfail(f"before the upgrade, 0.14.0 closed a route that was in use: {lost[:3]}")
 
 
 async def _upgrade_and_roll_back(
@@ -76,13 +80,14 @@ def pause_rollout(team: Team) -> Iterator[None]:
         yield
 
 
-async def _fall_back(callers: Callers) -> None:
-    """Beside KServe, 0.14.0 leaves a transformer's connections on the route that it closes."""
+async def _fall_back(callers: Callers) -> list[str]:
+    """Put an alias into its fallback, and return the requests that fail meanwhile."""
+    assert callers.take_failures() == []
     await callers.add_policy()
     await callers.run("kubectl delete pods --selector=component=transformer")
     await callers.run("kubectl rollout status deployment/$name-transformer --timeout=4m")
     await callers.wait_for_fallback()
-    callers.forget_failures()
+    return callers.take_failures()
 
 
 async def _set_share(callers: Callers, percent: int) -> None:

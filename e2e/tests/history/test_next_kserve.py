@@ -78,8 +78,13 @@ def predict(bed, shell, histories):
         history.preview_file(str(path))
 
 
-def describe_loss(failure):
-    return failure.service.mode, *classify(failure)
+def list_failures(histories):
+    return [failure for history in histories for failure in history.load.failures]
+
+
+def describe_loss(failure, earlier):
+    """A loss before the upgrade excuses none during it."""
+    return failure in earlier, failure.service.mode, *classify(failure)
 
 
 def test_no_request_is_lost_that_kserve_alone_serves(bed, pods, layer, lost_alone):
@@ -97,8 +102,7 @@ def test_no_request_is_lost_that_kserve_alone_serves(bed, pods, layer, lost_alon
             serving.enter_context(latest_upgrade.pause_rollout(team))
 
         predict(bed, shell, histories)
-        for history in histories:
-            history.load.failures.clear()  # another test judges the edits
+        earlier = list_failures(histories)
         kserve.upgrade(bed)
         for history in histories:
             history.wait_for_prediction()
@@ -107,8 +111,8 @@ def test_no_request_is_lost_that_kserve_alone_serves(bed, pods, layer, lost_alon
         if layer is BESIDE:
             chart.check_controller_logs(bed)
 
-    failures = [failure for history in histories for failure in history.load.failures]
+    losses = [(failure, describe_loss(failure, earlier)) for failure in list_failures(histories)]
     if layer is ALONE:
-        lost_alone.update(map(describe_loss, failures))
-    worse = [failure for failure in failures if describe_loss(failure) not in lost_alone]
+        lost_alone.update(kind for _, kind in losses)
+    worse = [failure for failure, kind in losses if kind not in lost_alone]
     assert not worse, "\n".join(load.summarize(worse))

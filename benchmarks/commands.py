@@ -2,15 +2,18 @@
 
 import json
 import os
-import resource
+import statistics
 import subprocess
 import sys
 import tempfile
 import time
+from concurrent.futures import ThreadPoolExecutor
+from functools import partial
 from pathlib import Path
 
 import yaml
 
+from e2e.bed import releases
 from tests import builders
 
 COUNT = 1_000
@@ -53,18 +56,28 @@ def time_command(*arguments: str) -> float:
 
 def measure_cpu(checkout: Path, arguments: list[str]) -> float:
     """Return the CPU seconds of a checkout's command. Exit with its stderr if it fails."""
-    before = resource.getrusage(resource.RUSAGE_CHILDREN)
-    process = subprocess.run(
-        [sys.executable, "-m", "ingressctl", *arguments],
-        cwd=checkout,
-        capture_output=True,
-        env={**os.environ, "KUBECONFIG": "/nonexistent"},
-        check=False,
-    )
-    after = resource.getrusage(resource.RUSAGE_CHILDREN)
-    if process.returncode not in (0, 1) or not process.stdout:
-        raise SystemExit(process.stderr.decode())
-    return after.ru_utime + after.ru_stime - before.ru_utime - before.ru_stime
+    command = [sys.executable, "-m", "ingressctl", *arguments]
+    env = {**os.environ, "KUBECONFIG": "/nonexistent"}
+    with tempfile.TemporaryFile() as out, tempfile.TemporaryFile() as err:
+        with subprocess.Popen(command, cwd=checkout, stdout=out, stderr=err, env=env) as process:
+            _, status, usage = os.wait4(process.pid, 0)
+        if os.waitstatus_to_exitcode(status) not in (0, 1) or not out.tell():
+            err.seek(0)
+            raise SystemExit(err.read().decode())
+    return usage.ru_utime + usage.ru_stime
+
+
+def compare_with_release(released: Path, arguments: list[str], rounds: int) -> float:
+    """Return the median ratio of a command's CPU time here to that in the release.
+
+    Both run at once on one core. A virtual machine's speed changes within seconds, which makes
+    the times of commands that run in turn differ by more than any limit allows.
+    """
+    core = {min(os.sched_getaffinity(0))}
+    with ThreadPoolExecutor(2, initializer=os.sched_setaffinity, initargs=(0, core)) as pool:
+        measure = partial(measure_cpu, arguments=arguments)
+        pairs = (pool.map(measure, (releases.ROOT, released)) for _ in range(rounds))
+        return statistics.median(current / earlier for current, earlier in pairs)
 
 
 def measure_fastest(runs: dict[str, tuple[Path, list[str]]], rounds: int) -> dict[str, float]:

@@ -58,16 +58,13 @@ def run(count: int) -> dict[str, float]:
         releases.compile_package(checkout)
     with tempfile.TemporaryDirectory() as name:
         cases = write_inputs(Path(name), count)
-        commands_by_case = {
-            case: (releases.ROOT, ["preview", *arguments]) for case, arguments in cases.items()
-        }
+        runs = {case: (releases.ROOT, ["preview", *words]) for case, words in cases.items()}
+        figures = commands.measure_fastest(runs, ROUNDS)
         for case in COMPARED:
-            commands_by_case[f"{case}_released"] = (released, ["preview", *cases[case]])
-        figures = commands.measure_fastest(commands_by_case, ROUNDS)
-    return figures | {
-        **{f"{case}_to_release": figures[case] / figures[f"{case}_released"] for case in COMPARED},
-        **{f"{case}_to_standard": figures[case] / figures["standard"] for case in COMPARED},
-    }
+            ratio = commands.compare_with_release(released, runs[case][1], rounds=1)
+            figures[f"{case}_to_release"] = ratio
+            figures[f"{case}_to_standard"] = figures[case] / figures["standard"]
+    return figures
 
 
 def main() -> None:

@@ -23,11 +23,10 @@ from tests.simulator import crowded_namespace
 ROUNDS = 7
 SLOW_ROUNDS = 3
 _SLOW_CASES = ("edit", "check_edit", "check_setup", "graphs", "one_overlay", "all_overlays")
-_COMPARED_CASES = ("one", "edit", "check_setup", "graphs")
+_ROUNDS_WITH_RELEASE = {"one": ROUNDS, "edit": 1, "check_setup": 1, "graphs": 1}
 GRAPHS = 100
 ENVIRONMENTS, MODELS = 8, 100
 
-README_PAIRS = 21
 README_EXAMPLE = releases.ROOT / "examples" / "iris"
 
 
@@ -85,16 +84,14 @@ def write_inputs(folder: Path, count: int) -> dict[str, list[str]]:
 
 
 def measure_readme_ratio(released: Path) -> float:
-    """Run the example here and in the release by turns, and compare the fastest runs."""
+    """Compare the preview of the example with the release's."""
     with tempfile.TemporaryDirectory() as name:
         # The release cannot read the example's project file, so flags stand in for it.
         skip = shutil.ignore_patterns(".ingressctl.yaml")
         folder = shutil.copytree(README_EXAMPLE, Path(name, "iris"), ignore=skip)
         words = ["preview", "-f", str(folder), "--against", str(folder / "deployed")]
         words += ("--setup", "routes", "--provider", "istio", "-o", "human")
-        runs = {"current": (releases.ROOT, words), "released": (released, words)}
-        cpu = commands.measure_fastest(runs, README_PAIRS)
-    return cpu["current"] / cpu["released"]
+        return commands.compare_with_release(released, words, ROUNDS)
 
 
 def run(count: int) -> dict[str, float]:
@@ -105,14 +102,17 @@ def run(count: int) -> dict[str, float]:
     with tempfile.TemporaryDirectory() as name:
         cases = write_inputs(Path(name), count)
         runs = {case: (releases.ROOT, words) for case, words in cases.items()}
-        runs |= {f"{case}_released": (released, cases[case]) for case in _COMPARED_CASES}
-        slow = {case: runs.pop(case) for case in tuple(runs) if case.startswith(_SLOW_CASES)}
+        slow = {case: runs.pop(case) for case in tuple(runs) if case in _SLOW_CASES}
         cpu = commands.measure_fastest(runs, ROUNDS) | commands.measure_fastest(slow, SLOW_ROUNDS)
+        to_release = {
+            f"{case}_to_release": commands.compare_with_release(released, cases[case], rounds)
+            for case, rounds in _ROUNDS_WITH_RELEASE.items()
+        }
     return {
         **cpu,
+        **to_release,
         "readme_to_release": measure_readme_ratio(released),
         "istio_to_routes": cpu["istio"] / cpu["istio_routes"],
-        **{f"{case}_to_release": cpu[case] / cpu[f"{case}_released"] for case in _COMPARED_CASES},
         "edit_to_check": cpu["edit"] / cpu["check_edit"],
         "edit_to_check_setup": cpu["edit"] / cpu["check_setup"],
         "one_overlay_to_all": cpu["one_overlay"] / cpu["all_overlays"],

@@ -8,16 +8,17 @@ import sys
 import tempfile
 import time
 from concurrent.futures import ThreadPoolExecutor
-from functools import partial
 from pathlib import Path
 
 import yaml
 
-from e2e.bed import releases
 from tests import builders
 
 COUNT = 1_000
 HOST = "model-00007-team-07.example.com"
+
+type Run = tuple[Path, list[str]]
+"""A checkout, and the arguments of its command."""
 
 
 def write_inputs(folder: Path) -> None:
@@ -67,20 +68,19 @@ def measure_cpu(checkout: Path, arguments: list[str]) -> float:
     return usage.ru_utime + usage.ru_stime
 
 
-def compare_with_release(released: Path, arguments: list[str], rounds: int) -> float:
-    """Return the median ratio of a command's CPU time here to that in the release.
+def compare_cpu(run: Run, baseline: Run, rounds: int) -> float:
+    """Return the median ratio of two commands' CPU times.
 
     Both run at once on one core. A virtual machine's speed changes within seconds, which makes
-    the times of commands that run in turn differ by more than any limit allows.
+    the times of commands that run in turn differ by more than a close limit allows.
     """
     core = {min(os.sched_getaffinity(0))}
     with ThreadPoolExecutor(2, initializer=os.sched_setaffinity, initargs=(0, core)) as pool:
-        measure = partial(measure_cpu, arguments=arguments)
-        pairs = (pool.map(measure, (releases.ROOT, released)) for _ in range(rounds))
-        return statistics.median(current / earlier for current, earlier in pairs)
+        pairs = (pool.map(lambda item: measure_cpu(*item), (run, baseline)) for _ in range(rounds))
+        return statistics.median(seconds / other for seconds, other in pairs)
 
 
-def measure_fastest(runs: dict[str, tuple[Path, list[str]]], rounds: int) -> dict[str, float]:
+def measure_fastest(runs: dict[str, Run], rounds: int) -> dict[str, float]:
     """Run each case in turn, and return its lowest CPU time, because other load only adds to it."""
     times = [{case: measure_cpu(*command) for case, command in runs.items()} for _ in range(rounds)]
     return {case: min(item[case] for item in times) for case in runs}

@@ -59,11 +59,11 @@ def run(count: int) -> dict[str, float]:
     with tempfile.TemporaryDirectory() as name:
         cases = write_inputs(Path(name), count)
         runs = {case: (releases.ROOT, ["preview", *words]) for case, words in cases.items()}
-        figures = commands.measure_fastest(runs, ROUNDS)
+        figures = commands.measure_fastest(runs, rounds=1)
         for case in COMPARED:
-            ratio = commands.compare_with_release(released, runs[case][1], rounds=1)
-            figures[f"{case}_to_release"] = ratio
-            figures[f"{case}_to_standard"] = figures[case] / figures["standard"]
+            run = runs[case]
+            figures[f"{case}_to_release"] = commands.compare_cpu(run, (released, run[1]), rounds=1)
+            figures[f"{case}_to_standard"] = commands.compare_cpu(run, runs["standard"], ROUNDS)
     return figures
 
 

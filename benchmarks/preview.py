@@ -21,9 +21,21 @@ from tests import builders, large_inputs
 from tests.simulator import crowded_namespace
 
 ROUNDS = 7
-SLOW_ROUNDS = 3
-_SLOW_CASES = ("edit", "check_edit", "check_setup", "graphs", "one_overlay", "all_overlays")
-_ROUNDS_WITH_RELEASE = {"one": ROUNDS, "edit": 1, "check_setup": 1, "graphs": 1}
+_QUICK_CASES = ("one", "routes")
+_SLOW_CASES = ("edit", "check_edit", "check_setup", "graphs")
+_RATIOS = {
+    "one_to_release": ("one", "one_released", ROUNDS),
+    "edit_to_release": ("edit", "edit_released", 1),
+    "check_setup_to_release": ("check_setup", "check_setup_released", 1),
+    "graphs_to_release": ("graphs", "graphs_released", 1),
+    "edit_to_check_setup": ("edit", "check_setup", 1),
+    "one_overlay_to_all": ("one_overlay", "all_overlays", 1),
+    "preview_to_routes": ("preview", "routes", ROUNDS),
+    "check_to_routes": ("check", "routes", ROUNDS),
+    "json_to_routes": ("json", "routes", ROUNDS),
+    "istio_to_routes": ("istio", "istio_routes", ROUNDS),
+}
+"""The two cases of each ratio, and the number of rounds."""
 GRAPHS = 100
 ENVIRONMENTS, MODELS = 8, 100
 
@@ -91,7 +103,7 @@ def measure_readme_ratio(released: Path) -> float:
         folder = shutil.copytree(README_EXAMPLE, Path(name, "iris"), ignore=skip)
         words = ["preview", "-f", str(folder), "--against", str(folder / "deployed")]
         words += ("--setup", "routes", "--provider", "istio", "-o", "human")
-        return commands.compare_with_release(released, words, ROUNDS)
+        return commands.compare_cpu((releases.ROOT, words), (released, words), ROUNDS)
 
 
 def run(count: int) -> dict[str, float]:
@@ -102,21 +114,14 @@ def run(count: int) -> dict[str, float]:
     with tempfile.TemporaryDirectory() as name:
         cases = write_inputs(Path(name), count)
         runs = {case: (releases.ROOT, words) for case, words in cases.items()}
-        slow = {case: runs.pop(case) for case in tuple(runs) if case in _SLOW_CASES}
-        cpu = commands.measure_fastest(runs, ROUNDS) | commands.measure_fastest(slow, SLOW_ROUNDS)
-        to_release = {
-            f"{case}_to_release": commands.compare_with_release(released, cases[case], rounds)
-            for case, rounds in _ROUNDS_WITH_RELEASE.items()
-        }
-    return {
-        **cpu,
-        **to_release,
+        runs |= {f"{case}_released": (released, words) for case, words in cases.items()}
+        figures = commands.measure_fastest({case: runs[case] for case in _QUICK_CASES}, ROUNDS)
+        figures |= commands.measure_fastest({case: runs[case] for case in _SLOW_CASES}, rounds=1)
+        for key, (case, baseline, rounds) in _RATIOS.items():
+            figures[key] = commands.compare_cpu(runs[case], runs[baseline], rounds)
+    return figures | {
         "readme_to_release": measure_readme_ratio(released),
-        "istio_to_routes": cpu["istio"] / cpu["istio_routes"],
-        "edit_to_check": cpu["edit"] / cpu["check_edit"],
-        "edit_to_check_setup": cpu["edit"] / cpu["check_setup"],
-        "one_overlay_to_all": cpu["one_overlay"] / cpu["all_overlays"],
-        **{f"{case}_to_routes": cpu[case] / cpu["routes"] for case in ("preview", "check", "json")},
+        "edit_to_check": figures["edit"] / figures["check_edit"],
     }
 
 

@@ -46,6 +46,24 @@ def evaluate(client: Pods, server: Pods, port: Port, reader: Reader) -> Verdict:
     return min(verdicts, key=lambda verdict: _CERTAINTY.index(verdict.is_admitted))
 
 
+def evaluate_detour(
+    client: Pods, proxy: tuple[Pods, Port], servers: Iterable[tuple[Pods, Port]], reader: Reader
+) -> Verdict:
+    """Evaluate the connection of clients that move from some servers to a proxy in front of them.
+
+    Egress policies that may select a client leave no doubt if none of them admits those servers.
+    Such a client could not call them before either.
+    """
+    verdict = evaluate(client, *proxy, reader)
+    if verdict.is_admitted is not None:
+        return verdict
+    index = _read_index(client.namespace, client, "egress", reader)
+    among = index.select(client).possible
+    if any(_find_admitting(index, among, *server, reader).possible for server in servers):
+        return verdict
+    return _evaluate_side(proxy[0], client, proxy[1], reader, "ingress")
+
+
 def list_bypassed_egress(
     proxy: tuple[Pods, Port], server: tuple[Pods, Port], reader: Reader
 ) -> tuple[Ref, ...]:

@@ -7,7 +7,8 @@ effect is unknown. A NetworkPolicy does not, if the model has a public host with
 A *login* is API keys, a JWT, or a SecurityPolicy, an AuthorizationPolicy or a required token at the
 model's public gateway. The alias falls back if:
 
-- A NetworkPolicy may stop the calls to or from the gateway.
+- A NetworkPolicy may stop the calls from the gateway, or those to it of a pod that reaches the
+  predictor.
 - A NetworkPolicy limits the clients of a model that is private or has a login.
 - An AuthorizationPolicy may deny the calls, or the gateway or a waypoint may require a token.
 - The predictor has a `STRICT` PeerAuthentication or a Linkerd or Kuma sidecar, or the service has
@@ -230,9 +231,10 @@ def _evaluate_path(
     if service.spec.transformer is not None:
         labels = read_pods(service, "transformer", reader).labels
         callers = Pods(service.namespace, labels, has_all_labels=True)
-    yield network_policies.evaluate(callers, proxy, port, reader)
-    for backend in _list_backends(service, reader).values():
-        yield network_policies.evaluate(proxy, backend, _list_ports(service, reader)[0], reader)
+    backends, ports = _list_backends(service, reader).values(), _list_ports(service, reader)
+    yield network_policies.evaluate_detour(callers, (proxy, port), product(backends, ports), reader)
+    for backend in backends:
+        yield network_policies.evaluate(proxy, backend, ports[0], reader)
 
 
 def _iter_bypassed_egress(

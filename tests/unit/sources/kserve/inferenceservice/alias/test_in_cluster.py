@@ -204,6 +204,8 @@ def test_an_explainer_stays_with_the_stable_model(labels):
 
 
 DENY_ALL = istio_policy()
+DATABASE = {"matchLabels": {"app": "database"}}
+OTHER_APP = {"podSelector": {"matchLabels": {"app": "web"}}, "policyTypes": ["Egress"]}
 
 
 @pytest.mark.parametrize(
@@ -213,6 +215,8 @@ DENY_ALL = istio_policy()
         (network_policy(ingress=OWN_PODS), False),
         (network_policy(podSelector={"matchLabels": {"app": "isvc.iris-c0-predictor"}}), False),
         (network_policy(policyTypes=["Egress"], egress=[{"to": [{"podSelector": {}}]}]), False),
+        (network_policy(**OTHER_APP, egress=[{"to": [{"podSelector": {}}]}]), False),
+        (network_policy(**OTHER_APP, egress=[{"to": [{"podSelector": DATABASE}]}]), True),
         (network_policy("ingressctl", ingress=OWN_PODS), False),
         (network_policy(ingress=[{}]), True),
         (network_policy(podSelector={"matchLabels": {"app": "database"}}), True),

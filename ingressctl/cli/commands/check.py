@@ -1,13 +1,14 @@
 """``ingressctl check``: find problems in manifests, a directory or a cluster.
 
 For each environment, `_check` compares the findings before the change (`_check_base`) with those
-after it (`_check_overlay`), and adds the findings about lost or opened URLs (`_check_traffic`).
+after it (`_check_overlay`), and adds the findings about the change in traffic (`_check_traffic`).
 Both sides use `_run_checks`. The *base* is what ``--against`` names, and the *overlay* is the base
 with the input files applied. The objects that the files do not touch are simulated and checked too.
 """
 
 import sys
 from collections.abc import Iterator, Mapping
+from functools import partial
 from typing import Annotated, Any, NamedTuple
 
 import typer
@@ -291,11 +292,19 @@ def _check(
         reverted, old = _predict_base(context)
         unchanged = _find_unchanged(context, old, preview, only_harm=only_harm)
         after = _check_overlay(context, installed, preview, unchanged)
-        after += _check_traffic(context, preview, exit_flags, after)
-        if only_harm and not any(map(is_harmful, after)):
+        traffic = report.build_report(
+            preview, context.settings, now=context.now, providers=context.providers
+        )
+        after += _check_traffic(context, preview, traffic, exit_flags, after)
+        find_harms = partial(harms.iter_findings, traffic.changes, traffic.before, traffic.after)
+        if only_harm and not any(map(is_harmful, (*after, *find_harms()))):
             return Comparison((), (), ())
         before = _check_base(reverted, installed, old, unchanged)
         before += _list_unbuilt_typos(context)
+        standing = diagnostics.drop_ignored(
+            before, replace(reverted, overlay=old.overlay), exit_flags
+        )
+        after += tuple(find_harms(standing))
         comparison = finding_report.compare((*context.base_findings, *before), after)
         comparison = standing_findings.introduce_blocking(comparison, context.overlay, preview)
         rejections = preview.rejections
@@ -404,17 +413,15 @@ def _check_overlay(
 def _check_traffic(
     context: CommandContext,
     preview: builder.ObjectChanges,
+    traffic: report.TrafficReport,
     exit_flags: options.ExitFlags,
     known: tuple[Finding, ...],
 ) -> tuple[Finding, ...]:
-    """Return the findings for lost and newly public URLs, and for what is not checked."""
-    settings, now, providers = context.settings, context.now, context.providers
-    traffic = report.build_report(preview, settings, now=now, providers=providers)
+    """Return the findings for failing and misdirected requests, and for what is not checked."""
     return (
-        *runner.check_deletions(context.overlay.deleted, preview.simulation, settings),
+        *runner.check_deletions(context.overlay.deleted, preview.simulation, context.settings),
         *traffic.failures,
         *traffic.risks,
-        *harms.iter_findings(traffic.changes, traffic.before, traffic.after),
         *harms.iter_widened(traffic.changes, traffic.after, known),
         *unchecked.find(
             context,

@@ -345,6 +345,14 @@ def _asks_for_privacy(call, before, after):
     return is_own and new.is_host_private(call.host) and not old.is_host_private(call.host)
 
 
+def _ends_leak(call, before, after):
+    """A rule or a mapping that led to a private model, or past its keys, no longer answers."""
+    old = before.responses[call]
+    leaked = old.anonymous.models & before.restricted_models
+    is_way = _find_rule(call, before.repository) or call.host == NAMES.mapping.name
+    return bool(leaked and is_way and not after.responses[call].authorized.share)
+
+
 def _publishes_graph(call, before, after):
     """The owner labels the graph as exposed, so that anyone may call its models through it."""
     new = after.repository.main
@@ -378,5 +386,6 @@ EXCEPTIONS = {
     "new API keys": _asks_for_keys,
     "a visibility label": _asks_for_privacy,
     "a graph that is labeled exposed": _publishes_graph,
+    "the end of a way that exposed a restricted model": _ends_leak,
 }
 """The changes in responses that are the purpose of an edit. The gate should pass them."""

@@ -4,6 +4,7 @@ import re
 import shlex
 from dataclasses import replace
 from itertools import pairwise
+from types import SimpleNamespace
 
 import pytest
 
@@ -309,3 +310,24 @@ def test_an_old_policy_against_the_gateways_does_not_cover_a_new_graph(tmp_path)
     before = replace(before, network_policies=(blocking,))
     done = judge(tmp_path, "kserve", before, edit(before, graph_timeout=1))
     assert_fails(done, codes.NETWORK_POLICY_BLOCKS)
+
+
+@pytest.mark.parametrize(("other", "code"), [((), 0), (("n-predictor",), 1)])
+def test_removing_a_rule_passes_only_if_it_exposed_a_private_model(other, code, tmp_path):
+    after = build("ingressctl", GATEWAY_API, "Standard", is_private=True, label=KSERVE_LABEL)
+    rules = (
+        Rule(HOSTS[0], MATCHES[2], "m-predictor"),
+        *(Rule(HOSTS[0], MATCHES[3], name) for name in other),
+    )
+    done = measurement.check_commit(replace(after, rules=rules), after, tmp_path, "ingressctl")
+    assert (done.code, "[IC3602]" in done.out) == (code, True), done.out
+
+
+def test_removing_an_intended_exposure_fails(tmp_path):
+    after = build("ingressctl", GATEWAY_API, "Standard", is_private=True, label=KSERVE_LABEL)
+    objects = replace(after, rules=(Rule(HOSTS[0], MATCHES[2], "m-predictor"),)).build()
+    (route,) = objects.keys() - after.build().keys()
+    objects[route]["metadata"]["annotations"] = {"ingressctl.dev/ignore": "IC3602"}
+    before = SimpleNamespace(build=lambda: objects)
+    done = measurement.check_commit(before, after, tmp_path, "ingressctl")
+    assert (done.code, "caused by IC3501" in done.out) == (1, True), done.out

@@ -7,6 +7,7 @@ from ingressctl.api.records import replace
 from ingressctl.api.refs import Ref, ref_of
 from ingressctl.core import naming
 from ingressctl.core.calls import backends
+from ingressctl.core.findings import is_warning_or_error
 from ingressctl.core.kinds import (
     GATEWAY,
     HTTP_ROUTE,
@@ -38,9 +39,22 @@ _GATEWAY_KINDS = {HTTP_ROUTE: GATEWAY, VIRTUAL_SERVICE: ISTIO_GATEWAY}
 
 
 def iter_findings(
-    changes: tuple[TrafficChange, ...], before: RoutingState, after: RoutingState
+    changes: tuple[TrafficChange, ...],
+    before: RoutingState,
+    after: RoutingState,
+    earlier: Collection[Finding] = (),
 ) -> Iterator[Finding]:
-    """Yield one finding for each owner and each kind of harm that it suffers."""
+    """Yield one finding for each owner and each kind of harm that it suffers.
+
+    Losing a URL is no harm if one of the base's `earlier` findings warns that it leaks a model.
+    """
+    leaks = [item for item in earlier if item.code in _LEAKS and is_warning_or_error(item)]
+
+    def is_harmful(change: TrafficChange) -> bool:
+        old = change.before if change.kind == "lost" else None
+        is_repair = old is not None and any(_meets(old, leak, before) for leak in leaks)
+        return not (is_repair or routine_changes.is_routine(change, before, after))
+
     for kind, code in FINDING_CODES.items():
         by_owner: dict[Ref, list[TrafficChange]] = {}
         for change in changes:
@@ -49,9 +63,7 @@ def iter_findings(
         is_summarized = len(by_owner) > MAX_SEPARATE_FINDINGS
         for owner, own in by_owner.items():
             state = before if kind == "lost" else after
-            harmful = [
-                change for change in own if not routine_changes.is_routine(change, before, after)
-            ]
+            harmful = list(filter(is_harmful, own))
             urls = f"URLs of {len(by_owner)} objects"
             if not is_summarized:
                 urls = _summarize(harmful or own, state)

@@ -15,6 +15,7 @@ from ingressctl.core.kinds import (
     ARGO_APPLICATION,
     ARGO_APPLICATION_SET,
     FLUX_HELM_RELEASE,
+    GATEWAY,
     INFERENCE_SERVICE,
     K3S_HELM_CHART,
     KNATIVE_SERVICE,
@@ -32,6 +33,8 @@ _INSTALLERS: dict[Kind, tuple[str, ...]] = {
     KNATIVE_SERVING: ("metadata", "namespace"),
 }
 """The kinds that install objects which no file shows, with the field that names the namespace."""
+CHART_GATEWAY = "ingressctl-local"
+"""The usual name of the cluster-local Gateway that the chart creates beside the configuration."""
 _ANY_NAMESPACE = "*"
 _HTTP_PORT = 80
 _NEIGHBORS = 12
@@ -74,7 +77,8 @@ def is_missing(ref: Ref, reader: Reader, *, port: int = 0) -> bool:
         owner = Ref(*INFERENCE_SERVICE, ref.namespace, ref.name.removesuffix(ALIAS_SUFFIX))
         if is_missing(owner, reader):
             return True
-    if not has_peers or may_be_installed(ref.namespace, reader.snapshot):
+    is_charts = ref == Ref(*GATEWAY, reader.settings.config_namespace, CHART_GATEWAY)
+    if is_charts or not has_peers or may_be_installed(ref.namespace, reader.snapshot):
         return False
     if kind not in (SERVICE, SECRET, KNATIVE_SERVICE):
         return True

@@ -85,7 +85,7 @@ def list_marked(reader: Reader) -> list[tuple[str, str]]:
 def assume_marked(reader: Reader) -> tuple[str, str]:
     """Return the usual name and Service of the chart's local Gateway, which files do not show."""
     host = qualify("ingressctl-ingressctl-local.envoy-gateway-system", reader)
-    return f"{reader.settings.config_namespace}/ingressctl-local", host
+    return f"{reader.settings.config_namespace}/{presence.CHART_GATEWAY}", host
 
 
 def qualify(host: str, reader: Reader) -> str:

@@ -23,6 +23,7 @@ from ingressctl.core.kinds import (
     VIRTUAL_SERVICE,
 )
 from ingressctl.core.results.outcome import Origin
+from ingressctl.core.route_format import parse_service
 from ingressctl.core.snapshot import Snapshot
 from ingressctl.plan.coverage import (
     field_rules,
@@ -371,6 +372,7 @@ class Accounting:
         return any(
             reference.matches(ref_of(obj))
             or (reference.kind == "Secret" and _is_issued(reference.name, obj))
+            or _is_alias_target(reference, obj)
             for obj in self.after
         )
 
@@ -559,6 +561,12 @@ def _may_use(service: Raw, ref: Ref) -> bool:
         return True
     has_gateway = bool(get_mapping(service, "spec", "router", "gateway").get("refs"))
     return ref.kind == "Gateway" and not has_gateway
+
+
+def _is_alias_target(reference: Reference, obj: Raw) -> bool:
+    """Return whether a generated alias leads to the Service, as it does to the chart's gateway."""
+    host = get_text(obj, "spec", "externalName") if controller_of(obj) else ""
+    return bool(host) and reference.matches(parse_service(host, ""))
 
 
 def _is_issued(secret: str, obj: Raw) -> bool:

@@ -11,6 +11,7 @@ from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, annotations_of
 from ingressctl.api.switches import Switch
 from ingressctl.core.calls import backends, callers
+from ingressctl.core.kinds import HTTP_ROUTE
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.core.source import cluster_local
@@ -103,12 +104,15 @@ def _find_own_routes(service: InferenceService, reader: Reader) -> Iterator[Bypa
         if found and found.component == "predictor":
             routes.setdefault(call.ref, set()).add(found.role)
     for ref in (ref for ref, roles in routes.items() if roles == {"component"}):
-        yield Bypass(str(ref), _describe_route_remedy(service, reader), ref)
+        yield Bypass(str(ref), _describe_route_remedy(ref, service, reader), ref)
 
 
-def _describe_route_remedy(service: InferenceService, reader: Reader) -> str:
+def _describe_route_remedy(route: Ref, service: InferenceService, reader: Reader) -> str:
     gateway = in_cluster.select(service, reader).gateway
     if gateway is None:
         return split_bypass.describe_remedy(service, reader)
     alias = in_cluster.list_alias_hosts(service, reader)[0].name
-    return f"have the route forward to {gateway.service}, and rewrite the Host header to {alias}"
+    text = f"have the route forward to {gateway.service}, and rewrite the Host header to {alias}"
+    if route.group == HTTP_ROUTE[0] and route.namespace != gateway.service.namespace:
+        text += f"; that needs a ReferenceGrant in {gateway.service.namespace}"
+    return text

@@ -187,7 +187,7 @@ def _may_run_knatives(ref: Ref, reader: Reader) -> bool:
 def _assume_charts(configured: LocalGateway, reader: Reader) -> LocalGateway | None:
     """Return the Gateway that the chart creates in place of KServe's default, which files lack."""
     home = reader.settings.config_namespace
-    is_stock = reader.settings.beside_kserve and configured.name == _DEFAULTS["localGateway"]
+    is_stock = reader.settings.beside_kserve and configured.name in ("", _DEFAULTS["localGateway"])
     has_gateway_api = GATEWAY in find_traits(configured.provider, reader).gateway_kinds
     if not (is_stock and has_gateway_api) or presence.is_complete(GATEWAY, home, reader):
         return None

@@ -1,6 +1,6 @@
 """Report the ways from outside the cluster to services that are private, or need credentials."""
 
-from collections.abc import Collection, Iterator
+from collections.abc import Collection, Iterator, Sequence
 
 from ingressctl.api.formats.mappings import get_mapping, get_text
 from ingressctl.api.formats.network import urls
@@ -81,7 +81,7 @@ def check(
     may_stay_open = not reader.settings.controller.workloads.closes_private_hosts
     survey = entry_points.find(services, reader, carried, with_own=may_stay_open)
     graphs = {item.refs for item in known if item.code == codes.GRAPH_CALLS_PROTECTED_SERVICE}
-    own_urls: dict[Ref, set[str]] = {}
+    own_points: dict[Ref, list[EntryPoint]] = {}
     reported = set()
     # One finding stands for all the listeners and paths of a host, so the open ones go first.
     for point in sorted(survey.points, key=lambda point: not point.is_anonymous):
@@ -90,7 +90,7 @@ def check(
             continue
         if point.publisher == point.service:
             if may_stay_open and _is_private(point.service, reader):
-                own_urls.setdefault(point.service, set()).add(point.address)
+                own_points.setdefault(point.service, []).append(point)
         elif private := _find_private_part(point, reader):
             reported.add(way)
             yield _report(codes.PRIVATE_BACKEND_EXPOSED, point, tracer, private)
@@ -99,14 +99,22 @@ def check(
             if (point.publisher, point.service) not in graphs:
                 yield _report(codes.AUTHENTICATION_BYPASSED, point, tracer)
     uncertain = {item.refs[0] for item in known if item.code == codes.TRAFFIC_CHANGES_UNKNOWN}
-    for service in sorted(own_urls.keys() - uncertain):
-        finding = Finding.of(
-            codes.PRIVATE_SERVICE_STAYS_PUBLIC,
-            service,
-            urls=_list_urls(own_urls[service], reader.get(service)),
-            remedy=_suggest_closing(service, reader),
-        )
-        yield replace(finding, failed_urls=frozenset(own_urls[service]))
+    for service in sorted(own_points.keys() - uncertain):
+        yield _report_own(service, own_points[service], tracer)
+
+
+def _report_own(service: Ref, points: Sequence[EntryPoint], tracer: Tracer) -> Finding:
+    """Report a private service's own URLs. Each is new harm once no NetworkPolicy stops it."""
+    reader, addresses = tracer.tables.knative.original, {point.address for point in points}
+    finding = Finding.of(
+        codes.PRIVATE_SERVICE_STAYS_PUBLIC,
+        service,
+        urls=_list_urls(addresses, reader.get(service)),
+        remedy=_suggest_closing(service, reader),
+    )
+    admitted = (point for point in points if not _is_blocked(point, _trace(point, tracer), tracer))
+    evaded = {f"network {point.address}" for point in admitted}
+    return replace(finding, failed_urls=frozenset(addresses | evaded))
 
 
 def _is_intended(point: EntryPoint, reader: Reader) -> bool:
@@ -223,8 +231,7 @@ def _report(code: str, point: EntryPoint, tracer: Tracer, part: Ref | None = Non
         remedy=_suggest_fix(point.publisher, reader),
     )
     is_internal = any(word in gateway for word in _INTERNAL_WORDS)
-    request = point.request if point.is_anonymous else None
-    explanation = tracer.trace(request, request.entry) if request else None
+    explanation = _trace(point, tracer)
     # An old way is new harm if it defeats a label or credentials that the service gains, or if the
     # NetworkPolicy that stopped its requests admits them.
     restrictions = {
@@ -235,6 +242,11 @@ def _report(code: str, point: EntryPoint, tracer: Tracer, part: Ref | None = Non
     evaded = frozenset(name for name, is_evaded in restrictions.items() if is_evaded)
     is_guarded = not point.is_anonymous or bool(explanation and _is_guarded(explanation, tracer))
     return replace(finding, failed_urls=evaded).lower_if(is_internal or is_guarded)
+
+
+def _trace(point: EntryPoint, tracer: Tracer) -> Explanation | None:
+    request = point.request if point.is_anonymous else None
+    return tracer.trace(request, request.entry) if request else None
 
 
 def _is_blocked(point: EntryPoint, explanation: Explanation | None, tracer: Tracer) -> bool:

@@ -39,9 +39,15 @@ class State(NamedTuple):
     earlier_versions: tuple = ()
     """What `identify_version` has returned for the main service before."""
     meanwhile: tuple[Counter, ...] = ()
-    """The `versions` that the main host answered with on the way to this state."""
+    """The `versions` that answered the earlier `main_call` on the way to this state."""
     address: Call | None = None
     """The request for the in-cluster address that the main service publishes."""
+
+    @property
+    def main_call(self):
+        """The request with which clients reach the main service."""
+        main = self.repository.main
+        return self.address if main.is_private and self.address else main.list_own_calls()[0]
 
     @property
     def open_models(self):
@@ -216,7 +222,7 @@ def _escapes_plan(before, after):
     is_promotion = old.mode == "Standard" and not new.canary  # the predictor takes its model
     if not (old.has_plan and old.canary and is_run) or new.has_plan or is_promotion:
         return False
-    call, version = old.list_own_calls()[0], old.canary.version
+    call, version = before.main_call, old.canary.version
     shares = [state.responses[call].authorized.versions[version] for state in (before, after)]
     is_kept = new.canary == old.canary and new.percent
     return not after.is_return and bool(is_kept or round(shares[1] - shares[0], 6) > 0)
@@ -225,7 +231,7 @@ def _escapes_plan(before, after):
 def _find_temporary_harms(before, after):
     """Yield each error or version that briefly has a larger share than in both states."""
     old, new = before.repository.main, after.repository.main
-    first, last = (state.responses[old.list_own_calls()[0]].authorized for state in (before, after))
+    first, last = (state.responses[before.main_call].authorized for state in (before, after))
     allowed = first.versions | last.versions
     shares = (item for versions in after.meanwhile for item in versions.items())
     grown = {name for name, share in shares if round(share - allowed[name], 6) > 0}

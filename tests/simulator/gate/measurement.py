@@ -122,9 +122,9 @@ def deploy(cluster, old, new):
     cluster.settle()
 
 
-def deploy_and_watch(cluster, old, new):
-    """Deploy an edit, and return what the main host answers at each moment until it has settled."""
-    host, seen = old.main.format_host("m"), []
+def deploy_and_watch(cluster, old, new, host):
+    """Deploy an edit, and return what a host answers at each moment until it has settled."""
+    seen = []
 
     def send():
         seen.append(count_versions(cluster.network.send(host)))
@@ -211,7 +211,7 @@ def run_trials(seed, folder, setup="ingressctl"):
                 )
                 responses = send_all(cluster, before, calls)
                 earlier = harms.State(before, responses, address=addresses.get("m"))
-                meanwhile = deploy_and_watch(cluster, before, after)
+                meanwhile = deploy_and_watch(cluster, before, after, earlier.main_call.host)
                 responses = send_all(cluster, after, calls)
                 address = read_addresses(cluster).get("m")
                 later = harms.State(after, responses, domains, versions, meanwhile, address)

@@ -312,6 +312,13 @@ def test_an_old_policy_against_the_gateways_does_not_cover_a_new_graph(tmp_path)
     assert_fails(done, codes.NETWORK_POLICY_BLOCKS)
 
 
+def test_a_policy_that_admits_the_hosts_that_kserve_leaves_open_fails(tmp_path):
+    admitted = build("kserve", GATEWAY_API, "Standard", is_private=True, label=KNATIVE_LABEL)
+    blocked = replace(admitted, network_policies=(NetworkPolicy("m", ("team-a",)),))
+    done = measurement.check_commit(blocked, admitted, tmp_path, "kserve")
+    assert (done.code, "caused by IC7409" in done.out) == (1, True), done.out
+
+
 @pytest.mark.parametrize(("other", "code"), [((), 0), (("n-predictor",), 1)])
 def test_removing_a_rule_passes_only_if_it_exposed_a_private_model(other, code, tmp_path):
     after = build("ingressctl", GATEWAY_API, "Standard", is_private=True, label=KSERVE_LABEL)
@@ -331,3 +338,10 @@ def test_removing_an_intended_exposure_fails(tmp_path):
     before = SimpleNamespace(build=lambda: objects)
     done = measurement.check_commit(before, after, tmp_path, "ingressctl")
     assert (done.code, "caused by IC3501" in done.out) == (1, True), done.out
+
+
+def test_a_revert_that_ends_a_knative_rollout_passes(tmp_path):
+    trials = measurement.run_trials(772568778, tmp_path)
+    revert = next(trial for trial in trials if "edit 6 (revert)" in trial.name)
+    trials.close()
+    assert (revert.is_failed, "prev-m-predictor" in revert.output) == (False, True), revert

@@ -5,6 +5,7 @@ from ingressctl.api.annotations.tag_header import read_tag_header
 from ingressctl.api.formats.mappings import get_mapping, get_text, list_items, omit_keys
 from ingressctl.api.formats.network import urls
 from ingressctl.api.kserve import inferenceservices
+from ingressctl.api.kserve.rollouts import PLAN_ANNOTATION
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, annotations_of
 from ingressctl.api.traffic import FULL_PERCENT
@@ -169,7 +170,8 @@ def _ends_canary(change: TrafficChange, before: RoutingState, after: RoutingStat
         return False
     found = backends.identify_host(old, change.host, before.reader)
     if found.role == "tag" and found.variant == inferenceservices.PREVIOUS_TAG:
-        return found.component not in _list_split_components(new)
+        is_planned = PLAN_ANNOTATION in annotations_of(new)  # its split ends without an edit
+        return is_planned or found.component not in _list_split_components(new)
     return found.variant in _list_canaries(old) - _list_canaries(new)
 
 

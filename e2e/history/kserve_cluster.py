@@ -148,6 +148,11 @@ def _install_beside(bed: Bed) -> None:
     take_over(bed)
 
 
+def _install_standard_with_runtime(bed: Bed) -> None:
+    install_standard(bed)
+    bed.apply(scenarios.RUNTIME)
+
+
 def main() -> int:
     """Open a shell with KServe alone, or with a release of ingressctl beside it."""
     variants = {
@@ -155,7 +160,7 @@ def main() -> int:
         "beside": _install_beside,
         "rollouts": install,
         "kourier": install_on_kourier,
-        "standard": install_standard,
+        "standard": _install_standard_with_runtime,
     }
     name = " ".join(sys.argv[1:])
     selected = variants.get(name)

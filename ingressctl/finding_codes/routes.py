@@ -620,7 +620,7 @@ URL_STOPS_ANSWERING = define(
 deleted, renamed or made private, its domain changes, or its backend can no longer be reached. The
 level is lowered to `info` for the tag host and tag header of a finished canary, for `prev`, and
 for a refused tag that selected no version before. So it is for the public hosts of a service or
-a component that gets a cluster-local label.
+a component that gets a cluster-local label, and in `check` for a URL that leaks a model.
 
 Example: The label removes the public host `iris-default.example.com`. That is its purpose, so the
 finding is an info.

@@ -21,6 +21,9 @@ from ingressctl.sources.kserve.inferenceservice.alias import in_cluster
 from ingressctl.sources.kserve.inferenceservice.workloads.callers import split_bypass
 from ingressctl.sources.kserve.inferenceservice.workloads.callers.split_bypass import Bypass
 
+_SHARED_BYPASSES = {split_bypass.TRANSFORMER: "transformer", split_bypass.ALL_CALLERS: "predictor"}
+"""The bypasses that stand for all callers of a component. Each further caller is new harm."""
+
 
 def check(context: KServeContext) -> Iterator[Finding]:
     """Report callers that never reach a canary, and opt-ins that have no effect."""
@@ -64,16 +67,25 @@ def _check_callers(service: InferenceService, reader: Reader, base: Snapshot) ->
     for bypass in (*split_bypass.find_bypasses(service, reader), *routes):
         if is_reported or bypass.caller == split_bypass.TRANSFORMER:
             finding = bypass.to_finding(service)
-            if bypass.caller == split_bypass.TRANSFORMER:
-                finding = replace(finding, failed_urls=_list_transformer_callers(service, reader))
-            yield finding.lower_if(is_idle or _is_revealed(finding.refs, base))
+            if component := _SHARED_BYPASSES.get(bypass.caller):
+                found = callers.list_callers(service, service.object_name(component), reader)
+                finding = replace(finding, failed_urls=frozenset(map(str, found)))
+            is_old = _is_revealed(finding.refs, base) or _was_behind_transformer(
+                finding.refs, base, reader
+            )
+            yield finding.lower_if(is_idle or is_old)
     if is_reported and split_bypass.is_explainer_stable(service, reader):
         yield Finding.of(codes.EXPLAINER_SKIPS_CANARY, service.ref, path="spec.explainer")
 
 
-def _list_transformer_callers(service: InferenceService, reader: Reader) -> frozenset[str]:
-    found = callers.list_callers(service, service.object_name("transformer"), reader)
-    return frozenset(map(str, found))
+def _was_behind_transformer(refs: tuple[Ref, ...], base: Snapshot, reader: Reader) -> bool:
+    """Return whether a change only removes a transformer that reached no canary either."""
+    previous, service, *others = base.previous, *refs
+    if previous is None or reader.settings.controller.routes.splits_in_cluster_calls:
+        return False
+    old, new = (get_mapping(snapshot.get(service), "spec") for snapshot in (previous, base))
+    is_removal = "transformer" in old and omit_keys(old, "transformer") == new
+    return is_removal and all(previous.get(ref) == base.get(ref) for ref in others)
 
 
 def _is_revealed(refs: tuple[Ref, ...], base: Snapshot) -> bool:

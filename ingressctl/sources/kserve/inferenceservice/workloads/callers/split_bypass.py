@@ -51,7 +51,7 @@ from ingressctl.sources.kserve.inferenceservice.alias.in_cluster import InCluste
 from ingressctl.sources.kserve.inferenceservice.workloads.callers import caller_edits, used_backends
 
 TRANSFORMER = "the transformer"
-_ALL_CALLERS = "all callers in the cluster"
+ALL_CALLERS = "all callers in the cluster"
 
 
 class Bypass(Value, frozen=True):
@@ -120,7 +120,7 @@ def find_total_bypass(service: InferenceService, reader: Reader) -> Bypass | Non
     if is_exact and find_fallback_canary(service, reader):
         return None
     for bypass in bypasses:
-        if bypass.caller in (TRANSFORMER, _ALL_CALLERS):
+        if bypass.caller in (TRANSFORMER, ALL_CALLERS):
             return bypass
     # KServe's address leads to the stable pods, so only the known callers could use the alias.
     if _has_only_kserves_address(service, reader):
@@ -146,7 +146,7 @@ def find_bypasses(service: InferenceService, reader: Reader) -> Iterator[Bypass]
     if is_private and not is_address_split(service, reader):
         canary = find_fallback_canary(service, reader)
         remedy, needs_edit = describe_remedy(service, reader), _is_split_off(service, reader)
-        yield Bypass(_ALL_CALLERS, remedy, canary=canary, needs_edit=needs_edit)
+        yield Bypass(ALL_CALLERS, remedy, canary=canary, needs_edit=needs_edit)
         return
     alias = in_cluster.get_route_name(service)
     known = list(_list_callers(service, reader))

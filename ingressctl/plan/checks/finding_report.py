@@ -241,12 +241,14 @@ def _get_identity(finding: Finding) -> Finding:
     The open hosts of a restricted service are compared as URLs, so that closing one passes.
     One finding stands for all exposing paths of a host, whichever it names.
     A client that a policy keeps from a model is kept from it whichever component it reaches first.
-    A backend stays missing when the files come to show why.
+    A backend stays missing when the files come to show why, and a graph closed for another reason.
     """
     if finding.code == codes.PARTIAL_PROTECTION:
         finding = finding.with_args(protected="", open="")
     elif finding.code == codes.PRIVATE_SERVICE_STAYS_PUBLIC:
         finding = finding.with_args(urls="")
+    elif finding.code == codes.GRAPH_NOT_PUBLISHED:
+        finding = finding.with_args(cause="")
     elif url := finding_facts.EXPOSING_URL.read(finding):
         finding = finding.with_args(url=urls.get_host(url) or url)
     elif backend := finding_facts.BLOCKED_BACKEND.read(finding):

@@ -352,11 +352,13 @@ def _asks_for_privacy(call, before, after):
 
 
 def _ends_leak(call, before, after):
-    """A rule or a mapping that led to a private model, or past its keys, no longer answers."""
-    old = before.responses[call]
-    leaked = old.anonymous.models & before.restricted_models
-    is_way = _find_rule(call, before.repository) or call.host == NAMES.mapping.name
-    return bool(leaked and is_way and not after.responses[call].authorized.share)
+    """A rule or a mapping that led to something private, or past its keys, no longer answers."""
+    way = NAMES.mapping if call.host == NAMES.mapping.name else call
+    if after.responses[call].authorized.share:
+        return False
+    leaked = before.responses[call].anonymous.models & before.restricted_models
+    is_way = way == NAMES.mapping or _find_rule(call, before.repository)
+    return bool(is_way and (leaked or way in before.open_components))
 
 
 def _publishes_graph(call, before, after):

@@ -341,7 +341,36 @@ def test_removing_an_intended_exposure_fails(tmp_path):
 
 
 def test_a_revert_that_ends_a_knative_rollout_passes(tmp_path):
-    trials = measurement.run_trials(772568778, tmp_path)
-    revert = next(trial for trial in trials if "edit 6 (revert)" in trial.name)
-    trials.close()
-    assert (revert.is_failed, "prev-m-predictor" in revert.output) == (False, True), revert
+    canary = {"canary": Model("v2", "blue"), "has_plan": True, "has_tags": True}
+    stable = build("ingressctl", ISTIO, "Knative", has_tags=True)
+    served = edit(stable, **canary)
+    edited = edit(served, transformer="t1")
+    measurement.check_commit(served, edited, tmp_path, "ingressctl")
+    done = measurement.check_commit(edited, served, tmp_path, "ingressctl")
+    assert done.code == 0, done.out
+
+
+@pytest.fixture
+def split_on_kserve():
+    return build("kserve", GATEWAY_API, "Standard", canary=Model("v2", "blue"), percent=10)
+
+
+def test_a_new_graph_of_a_private_service_must_reach_its_canary(split_on_kserve, tmp_path):
+    before = edit(split_on_kserve, is_private=True, label=KSERVE_LABEL)
+    done = measurement.check_commit(before, edit(before, graph_timeout=1), tmp_path, "kserve")
+    assert (done.code, "caused by IC3230" in done.out) == (1, True), done.out
+
+
+def test_the_revert_of_a_transformer_passes_an_old_bypass(split_on_kserve, tmp_path):
+    after = edit(split_on_kserve, graph_timeout=1)
+    before = edit(after, transformer="t1")
+    measurement.check_commit(after, before, tmp_path, "kserve")
+    done = measurement.check_commit(before, after, tmp_path, "kserve")
+    assert done.code == 0, done.out
+
+
+def test_keys_pass_for_a_private_model_whose_graph_is_closed_already(tmp_path):
+    graph = {"graph_timeout": 1, "is_graph_exposed": False}
+    before = build("ingressctl", ISTIO, "Standard", is_private=True, **graph)
+    done = measurement.check_commit(before, edit(before, has_keys=True), tmp_path, "ingressctl")
+    assert done.code == 0, done.out

@@ -35,6 +35,7 @@ ADMISSION_REJECTION = Fact[str]("text", codes.REJECTED_AT_ADMISSION, codes.WRONG
 ASSUMED_RUNTIME = Fact[str]("runtime", codes.DEFAULT_RUNTIME_ASSUMED)
 BACKOFF_SECONDS = Fact[int]("seconds", codes.FIELD_MANAGER_CONFLICT)
 BLOCKED_BACKEND = Fact[str]("backend", codes.NETWORK_POLICY_BLOCKS)
+BLOCKED_CLIENT = Fact[str]("client", codes.NETWORK_POLICY_BLOCKS)
 CLUSTER_WARNING = Fact[str]("text", codes.CLUSTER_WARNS)
 DENIED_HOST = Fact[str]("host", codes.HOST_NOT_ALLOWED)
 EARLIER_DEFINITION = Fact[str]("earlier", codes.DUPLICATE_OBJECT)

@@ -5,7 +5,7 @@ unused suppression is itself reported, so that obsolete ones get removed.
 """
 
 import re
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Collection, Iterable, Iterator, Mapping
 from typing import TYPE_CHECKING, Literal
 
 from ingressctl.api.annotations import keys
@@ -28,6 +28,12 @@ RETIRED_CODES = frozenset({"IC7217"})
 """Nothing reports these codes, but project files may still list them under `ignore`."""
 LEVELS: tuple[Level, ...] = ("info", "warning", "error")
 
+_LEAKS = (
+    codes.PRIVATE_BACKEND_EXPOSED,
+    codes.PRIVATE_SERVICE_STAYS_PUBLIC,
+    codes.AUTHENTICATION_BYPASSED,
+    codes.PARTIAL_PROTECTION,
+)
 _COMPONENT_SUFFIX = re.compile(r"-(?:predictor|transformer)$")
 
 PROVIDER_FAILURE_CODES = frozenset({codes.PROVIDER_TEMPLATE_FAILED, codes.ROUTE_EXCEEDS_LIMIT})
@@ -223,15 +229,35 @@ class Comparison(Record):
 
 
 def compare(before: Iterable[Finding], after: Iterable[Finding]) -> Comparison:
-    """Compare two sets of findings. An old one is introduced again if it fails another URL."""
+    """Compare two sets of findings.
+
+    An old one is introduced again if it fails another URL, or if it is a leak of a service whose
+    NetworkPolicy stopped requests until now.
+    """
     old = {_get_identity(finding): finding for finding in before}
     new = {_get_identity(finding): finding for finding in after}
     same = {key for key in new.keys() & old if new[key].failed_urls <= old[key].failed_urls}
+    admitted = {service for _, service in _list_blocked(old) - _list_blocked(new)}
+    same -= {key for key in same if _is_leak_of(key, admitted)}
     return Comparison(
         tuple(finding for key, finding in new.items() if key not in same),
         tuple(finding for key, finding in old.items() if key not in new),
         tuple(finding for key, finding in new.items() if key in same),
     )
+
+
+def _list_blocked(identities: Iterable[Finding]) -> set[tuple[object, str]]:
+    """Return each client that a NetworkPolicy keeps from a service, with its NAMESPACE/NAME."""
+    return {
+        (finding_facts.BLOCKED_CLIENT.read(item), backend.rpartition(" ")[2])
+        for item in identities
+        if (backend := finding_facts.BLOCKED_BACKEND.read(item))
+    }
+
+
+def _is_leak_of(finding: Finding, services: Collection[str]) -> bool:
+    names = (f"{ref.namespace}/{ref.name}" for ref in finding.refs)
+    return finding.code in _LEAKS and any(name in services for name in names)
 
 
 def _get_identity(finding: Finding) -> Finding:

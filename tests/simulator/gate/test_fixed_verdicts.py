@@ -374,3 +374,11 @@ def test_keys_pass_for_a_private_model_whose_graph_is_closed_already(tmp_path):
     before = build("ingressctl", ISTIO, "Standard", is_private=True, **graph)
     done = measurement.check_commit(before, edit(before, has_keys=True), tmp_path, "ingressctl")
     assert done.code == 0, done.out
+
+
+def test_a_policy_that_admits_the_hosts_without_a_login_fails(tmp_path):
+    admitted = build("ingressctl", ISTIO, "Standard")
+    admitted = replace(admitted, logins=(admitted.main.format_host("m"),))
+    blocked = replace(admitted, network_policies=(NetworkPolicy("m", ("team-a",)),))
+    done = measurement.check_commit(blocked, admitted, tmp_path, "ingressctl")
+    assert (done.code, "caused by IC8041" in done.out) == (1, True), done.out

@@ -1,6 +1,6 @@
 """Report the ways from outside the cluster to services that are private, or need credentials."""
 
-from collections.abc import Collection, Iterator, Sequence
+from collections.abc import Collection, Iterator
 
 from ingressctl.api.formats.mappings import get_mapping, get_text
 from ingressctl.api.formats.network import urls
@@ -26,10 +26,8 @@ from ingressctl.extensions.second_hop import envoy_hop
 from ingressctl.finding_codes import codes
 from ingressctl.plan.explain import mistaken_backends
 from ingressctl.plan.explain.checks.gateway_checks import SEPARATE_GATEWAY
-from ingressctl.plan.explain.model import Explanation
 from ingressctl.plan.explain.tracer import Tracer
 from ingressctl.plan.traffic import backend_owners, entry_points, main_url
-from ingressctl.plan.traffic.checks import step_policies
 from ingressctl.plan.traffic.entry_points import EntryPoint
 from ingressctl.sources.kserve.common import configuration
 
@@ -81,7 +79,7 @@ def check(
     may_stay_open = not reader.settings.controller.workloads.closes_private_hosts
     survey = entry_points.find(services, reader, carried, with_own=may_stay_open)
     graphs = {item.refs for item in known if item.code == codes.GRAPH_CALLS_PROTECTED_SERVICE}
-    own_points: dict[Ref, list[EntryPoint]] = {}
+    own_urls: dict[Ref, set[str]] = {}
     reported = set()
     # One finding stands for all the listeners and paths of a host, so the open ones go first.
     for point in sorted(survey.points, key=lambda point: not point.is_anonymous):
@@ -90,7 +88,7 @@ def check(
             continue
         if point.publisher == point.service:
             if may_stay_open and _is_private(point.service, reader):
-                own_points.setdefault(point.service, []).append(point)
+                own_urls.setdefault(point.service, set()).add(point.address)
         elif private := _find_private_part(point, reader):
             reported.add(way)
             yield _report(codes.PRIVATE_BACKEND_EXPOSED, point, tracer, private)
@@ -99,22 +97,14 @@ def check(
             if (point.publisher, point.service) not in graphs:
                 yield _report(codes.AUTHENTICATION_BYPASSED, point, tracer)
     uncertain = {item.refs[0] for item in known if item.code == codes.TRAFFIC_CHANGES_UNKNOWN}
-    for service in sorted(own_points.keys() - uncertain):
-        yield _report_own(service, own_points[service], tracer)
-
-
-def _report_own(service: Ref, points: Sequence[EntryPoint], tracer: Tracer) -> Finding:
-    """Report a private service's own URLs. Each is new harm once no NetworkPolicy stops it."""
-    reader, addresses = tracer.tables.knative.original, {point.address for point in points}
-    finding = Finding.of(
-        codes.PRIVATE_SERVICE_STAYS_PUBLIC,
-        service,
-        urls=_list_urls(addresses, reader.get(service)),
-        remedy=_suggest_closing(service, reader),
-    )
-    admitted = (point for point in points if not _is_blocked(point, _trace(point, tracer), tracer))
-    evaded = {f"network {point.address}" for point in admitted}
-    return replace(finding, failed_urls=frozenset(addresses | evaded))
+    for service in sorted(own_urls.keys() - uncertain):
+        finding = Finding.of(
+            codes.PRIVATE_SERVICE_STAYS_PUBLIC,
+            service,
+            urls=_list_urls(own_urls[service], reader.get(service)),
+            remedy=_suggest_closing(service, reader),
+        )
+        yield replace(finding, failed_urls=frozenset(own_urls[service]))
 
 
 def _is_intended(point: EntryPoint, reader: Reader) -> bool:
@@ -231,34 +221,22 @@ def _report(code: str, point: EntryPoint, tracer: Tracer, part: Ref | None = Non
         remedy=_suggest_fix(point.publisher, reader),
     )
     is_internal = any(word in gateway for word in _INTERNAL_WORDS)
-    explanation = _trace(point, tracer)
-    # An old way is new harm if it defeats a label or credentials that the service gains, or if the
-    # NetworkPolicy that stopped its requests admits them.
+    # An old way is new harm if it defeats a label or credentials that the service gains.
     restrictions = {
-        "network": not _is_blocked(point, explanation, tracer),
         "visibility": _is_private(point.service, reader),
         "credentials": point.access is None and _is_protected(point.service, reader),
     }
     evaded = frozenset(name for name, is_evaded in restrictions.items() if is_evaded)
-    is_guarded = not point.is_anonymous or bool(explanation and _is_guarded(explanation, tracer))
-    return replace(finding, failed_urls=evaded).lower_if(is_internal or is_guarded)
+    return replace(finding, failed_urls=evaded).lower_if(is_internal or _is_guarded(point, tracer))
 
 
-def _trace(point: EntryPoint, tracer: Tracer) -> Explanation | None:
-    request = point.request if point.is_anonymous else None
-    return tracer.trace(request, request.entry) if request else None
-
-
-def _is_blocked(point: EntryPoint, explanation: Explanation | None, tracer: Tracer) -> bool:
-    """Return whether a NetworkPolicy stops the requests, or a graph that they pass."""
-    found = list(explanation.findings if explanation else ())
-    for graph in filter(None, map(tracer.tables.knative.original.get, point.graphs)):
-        found += step_policies.check_connections(graph, tracer)
-    return any(finding.code == codes.NETWORK_POLICY_BLOCKS for finding in found)
-
-
-def _is_guarded(explanation: Explanation, tracer: Tracer) -> bool:
+def _is_guarded(point: EntryPoint, tracer: Tracer) -> bool:
     """Return whether anonymous clients are kept out. Only a trace finds the pods' own policies."""
+    if not point.is_anonymous:
+        return True
+    if point.request is None:
+        return False
+    explanation = tracer.trace(point.request, point.request.entry)
     splits = [leaf.branch.split for leaf in explanation.leaves if leaf.branch]
     reader = tracer.topology.reader
     if splits and all(mistaken_backends.judge(split, reader) == "certain" for split in splits):

@@ -382,3 +382,11 @@ def test_a_policy_that_admits_the_hosts_without_a_login_fails(tmp_path):
     blocked = replace(admitted, network_policies=(NetworkPolicy("m", ("team-a",)),))
     done = measurement.check_commit(blocked, admitted, tmp_path, "ingressctl")
     assert (done.code, "caused by IC8041" in done.out) == (1, True), done.out
+
+
+@pytest.mark.parametrize(("is_exposed", "code"), [(False, 1), (True, 0)])
+def test_a_new_graph_must_not_lead_past_a_login(is_exposed, code, tmp_path):
+    before = build("ingressctl", ISTIO, "Standard", is_graph_exposed=is_exposed)
+    before = replace(before, logins=(before.main.format_host("m"),))
+    done = measurement.check_commit(before, edit(before, graph_timeout=1), tmp_path, "ingressctl")
+    assert (done.code, "caused by IC8041" in done.out) == (code, bool(code)), done.out

@@ -3,14 +3,16 @@
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 
 from ingressctl.api.formats.messages.spelling import format_list
-from ingressctl.api.kserve import route_labels
+from ingressctl.api.kserve import inferenceservices, route_labels
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Kind, Ref, kind_of, ref_of
 from ingressctl.core.access.policy import requires_credentials
+from ingressctl.core.calls import callers
 from ingressctl.core.kinds import AUTHORIZATION_POLICY, HTTP_ROUTE, INGRESS, REQUEST_AUTHENTICATION
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.checks import CheckContext
+from ingressctl.core.source.cluster_local import is_marked_exposed
 from ingressctl.core.table import Request
 from ingressctl.finding_codes import codes
 from ingressctl.plan.explain.checks import authorization
@@ -70,7 +72,7 @@ _REMEDIES: Mapping[Kind, str] = {
 
 
 def check(context: CheckContext) -> Iterator[Finding]:
-    """Report each service that has both protected and open endpoints."""
+    """Report each service that has protected endpoints, and open ones of its own or a graph's."""
     finders = [find for kind, find in _FINDERS.items() if context.reader.has_any(kind)]
     if any(ingresses.list_protections(obj, context.reader) for obj in context.reader.list(INGRESS)):
         finders.append(_find_ingress)
@@ -79,10 +81,13 @@ def check(context: CheckContext) -> Iterator[Finding]:
         policy = next(filter(None, (find(endpoint, context.reader) for find in finders)), None)
         by_service.setdefault(endpoint.service, []).append((endpoint, policy))
     for service, found in by_service.items():
-        unprotected = [endpoint for endpoint, policy in found if policy is None]
         # A login on a user's own route need not be meant for the service's hosts.
         policy = next((policy for item, policy in found if policy and not item.is_written), None)
-        if policy and unprotected and not requires_credentials(context.reader.get(service) or {}):
+        if policy is None or requires_credentials(context.reader.get(service) or {}):
+            continue
+        owners = (service, *_iter_open_graphs(service, context.reader))
+        ways = (item for owner in owners for item in by_service.get(owner, ()))
+        if unprotected := [endpoint for endpoint, guard in ways if guard is None]:
             protected = _name_endpoints(item for item, guard in found if guard == policy)
             exposed = _name_endpoints(unprotected, protected)
             finding = Finding.of(
@@ -95,6 +100,15 @@ def check(context: CheckContext) -> Iterator[Finding]:
                 remedy=_REMEDIES[policy.group_kind],
             )
             yield replace(finding, failed_urls=frozenset(exposed))
+
+
+def _iter_open_graphs(ref: Ref, reader: Reader) -> Iterator[Ref]:
+    """Yield the graphs that call a service without credentials, unless they are meant to."""
+    is_service = ref.group_kind == inferenceservices.KIND
+    service = inferenceservices.parse_lenient(reader.get(ref) or {}) if is_service else None
+    for graph in callers.list_calling_graphs(service, reader) if service else ():
+        if not (requires_credentials(graph) or is_marked_exposed(graph)):
+            yield ref_of(graph)
 
 
 def _name_endpoints(endpoints: Iterable[Endpoint], taken: Sequence[str] = ()) -> list[str]:

@@ -144,6 +144,7 @@ def _find_new_failures(before, after):
         yield "the hosts of the tags never answer"
     for rule in set(after.repository.rules) - set(before.repository.rules):
         own = (call for call in after.responses if _find_rule(call, after.repository) == rule)
+        own = (call for call in own if not _has_failed_at(rule, call, before))
         responses = [after.responses[call].authorized for call in own]
         if responses and not any(item.share for item in responses):
             yield f"{rule} never answers: {responses[0].error}"
@@ -154,6 +155,12 @@ def _find_new_failures(before, after):
             continue
         if not (response := after.responses[call].authorized).share:
             yield f"{call} never answers: {response.error}"
+
+
+def _has_failed_at(rule, call, state):
+    """Return whether a request already failed at a rule with the same match and backend."""
+    twin = rule._replace(rewrites_host=not rule.rewrites_host)
+    return _find_rule(call, state.repository) == twin and _was_broken(call, state)
 
 
 def _compare(call, before, after):

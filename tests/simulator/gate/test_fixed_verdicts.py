@@ -390,3 +390,10 @@ def test_a_new_graph_must_not_lead_past_a_login(is_exposed, code, tmp_path):
     before = replace(before, logins=(before.main.format_host("m"),))
     done = measurement.check_commit(before, edit(before, graph_timeout=1), tmp_path, "ingressctl")
     assert (done.code, "caused by IC8041" in done.out) == (code, bool(code)), done.out
+
+
+@pytest.mark.parametrize("mode", ["Standard", "Knative"])
+def test_removing_the_mapping_of_a_private_model_passes(mode, tmp_path):
+    after = build("ingressctl", ISTIO, mode, is_private=True)
+    done = measurement.check_commit(edit(after, has_mapping=True), after, tmp_path, "ingressctl")
+    assert (done.code, "[IC3602]" in done.out) == (0, True), done.out

@@ -90,6 +90,7 @@ def _meets(destination: Destination, finding: Finding, state: RoutingState) -> b
     """Return whether a request takes the way that a leak or a bypass of the canaries names."""
     is_named = destination.rule.source in finding.refs
     if finding.code in _LEAKS:
+        is_named = is_named or destination.owner == finding.refs[0]  # as a DomainMapping is
         is_public = state.is_public(destination.gateway)
         return is_named and is_public and finding.refs[1] in _list_receivers(destination, state)
     component = _BYPASSED_COMPONENTS[finding.code]

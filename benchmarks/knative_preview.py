@@ -61,9 +61,9 @@ def run(count: int) -> dict[str, float]:
         runs = {case: (releases.ROOT, ["preview", *words]) for case, words in cases.items()}
         figures = commands.measure_fastest(runs, rounds=1)
         for case in COMPARED:
-            run = runs[case]
-            figures[f"{case}_to_release"] = commands.compare_cpu(run, (released, run[1]), rounds=1)
-            figures[f"{case}_to_standard"] = commands.compare_cpu(run, runs["standard"], ROUNDS)
+            own = runs[case]
+            figures[f"{case}_to_release"] = commands.compare_cpu(own, (released, own[1]), rounds=1)
+            figures[f"{case}_to_standard"] = commands.compare_cpu(own, runs["standard"], ROUNDS)
     return figures
 
 

@@ -28,7 +28,7 @@ RETIRED_CODES = frozenset({"IC7217"})
 """Nothing reports these codes, but project files may still list them under `ignore`."""
 LEVELS: tuple[Level, ...] = ("info", "warning", "error")
 
-_LEAKS = (
+_OPEN_HOST_CODES = (
     codes.PRIVATE_BACKEND_EXPOSED,
     codes.PRIVATE_SERVICE_STAYS_PUBLIC,
     codes.AUTHENTICATION_BYPASSED,
@@ -257,7 +257,7 @@ def _list_blocked(identities: Iterable[Finding]) -> set[tuple[object, str]]:
 
 def _is_leak_of(finding: Finding, services: Collection[str]) -> bool:
     names = (f"{ref.namespace}/{ref.name}" for ref in finding.refs)
-    return finding.code in _LEAKS and any(name in services for name in names)
+    return finding.code in _OPEN_HOST_CODES and any(name in services for name in names)
 
 
 def _get_identity(finding: Finding) -> Finding:

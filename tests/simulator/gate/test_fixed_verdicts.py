@@ -316,7 +316,7 @@ def test_a_policy_that_admits_the_hosts_that_kserve_leaves_open_fails(tmp_path):
     admitted = build("kserve", GATEWAY_API, "Standard", is_private=True, label=KNATIVE_LABEL)
     blocked = replace(admitted, network_policies=(NetworkPolicy("m", ("team-a",)),))
     done = measurement.check_commit(blocked, admitted, tmp_path, "kserve")
-    assert (done.code, "caused by IC7409" in done.out) == (1, True), done.out
+    assert_fails(done, "IC7409")
 
 
 @pytest.mark.parametrize(("other", "code"), [((), 0), (("n-predictor",), 1)])
@@ -337,7 +337,7 @@ def test_removing_an_intended_exposure_fails(tmp_path):
     objects[route]["metadata"]["annotations"] = {"ingressctl.dev/ignore": "IC3602"}
     before = SimpleNamespace(build=lambda: objects)
     done = measurement.check_commit(before, after, tmp_path, "ingressctl")
-    assert (done.code, "caused by IC3501" in done.out) == (1, True), done.out
+    assert_fails(done, "IC3501")
 
 
 def test_a_revert_that_ends_a_knative_rollout_passes(tmp_path):
@@ -358,7 +358,7 @@ def split_on_kserve():
 def test_a_new_graph_of_a_private_service_must_reach_its_canary(split_on_kserve, tmp_path):
     before = edit(split_on_kserve, is_private=True, label=KSERVE_LABEL)
     done = measurement.check_commit(before, edit(before, graph_timeout=1), tmp_path, "kserve")
-    assert (done.code, "caused by IC3230" in done.out) == (1, True), done.out
+    assert_fails(done, "IC3230")
 
 
 def test_the_revert_of_a_transformer_passes_an_old_bypass(split_on_kserve, tmp_path):
@@ -381,7 +381,7 @@ def test_a_policy_that_admits_the_hosts_without_a_login_fails(tmp_path):
     admitted = replace(admitted, logins=(admitted.main.format_host("m"),))
     blocked = replace(admitted, network_policies=(NetworkPolicy("m", ("team-a",)),))
     done = measurement.check_commit(blocked, admitted, tmp_path, "ingressctl")
-    assert (done.code, "caused by IC8041" in done.out) == (1, True), done.out
+    assert_fails(done, "IC8041")
 
 
 @pytest.mark.parametrize(("is_exposed", "code"), [(False, 1), (True, 0)])

@@ -447,13 +447,13 @@ LOCAL_GATEWAY_ON_HOST_PORTS = define(
     "IC4711",
     "error",
     "cluster-local Gateway uses host ports",
-    "this Gateway serves cluster-local hosts, but its proxies inherit ports of their nodes, which "
-    "exposes those hosts and can keep the public proxies from starting",
+    "this Gateway serves cluster-local hosts, but its proxies inherit ports of their nodes; such "
+    "pods expose those hosts, so the chart's policy refuses new ones",
     "set the chart value localGateway.create to false, or give the chart a GatewayClass without "
     "host ports",
 )
 """Cause: The EnvoyProxy of the GatewayClass patches `hostPort` or `hostNetwork` into the proxies.
-The chart avoids that if it can read the class, which it cannot under Argo CD.
+The chart overrides that only if it can read the class, which it cannot under Argo CD.
 
 Example: Argo CD installs the chart on a cluster whose public proxies are a DaemonSet on port 80.
 

@@ -6,7 +6,7 @@ import pytest
 
 from e2e.addons import manifests
 from e2e.bed import bed as beds
-from e2e.bed import crds
+from e2e.bed import crds, poll
 from e2e.terminal import Terminal
 
 PARTS = (beds.CRDS,)
@@ -49,6 +49,7 @@ spec:
     root: {routerType: Sequence, steps: [{serviceUrl: "http://iris-incluster.default.svc/v2"}]}
 """
 CONTAINER = {"name": "envoy", "image": "envoy:1"}
+SIDECAR = {**CONTAINER, "name": "shutdown-manager"}
 HOST_PORT = {**CONTAINER, "ports": [{"containerPort": 10080, "hostPort": 80}]}
 
 
@@ -153,3 +154,25 @@ def test_an_installed_one_gives_up_the_host_ports_of_its_class(bed, shell):
     assert settings["envoyDaemonSet"]["name"].startswith("envoy-kserve-ingressctl-local-")
     pods = settings["envoyDaemonSet"]["patch"]["value"]["spec"]["template"]["spec"]
     assert pods == {"hostNetwork": False, "containers": [CONTAINER]}
+
+
+def create_proxy(shell, gateway, spec):
+    owner = f"{GROUP}/owning-gateway"
+    labels = {f"{owner}-name": gateway, f"{owner}-namespace": "kserve"}
+    metadata = {"name": "proxy", "namespace": "ingressctl", "labels": labels}
+    spec = {"serviceAccountName": "ingressctl", "containers": [CONTAINER], **spec}
+    pod = json.dumps({"apiVersion": "v1", "kind": "Pod", "metadata": metadata, "spec": spec})
+    return shell.run(f"echo '{pod}' | kubectl create --dry-run=server -f - 2>&1 || true")
+
+
+@pytest.mark.parametrize("spec", [{"hostNetwork": True}, {"containers": [HOST_PORT]}])
+def test_only_its_pods_with_ports_of_the_node_are_refused(shell, spec):
+    shell.run(INSTALL)
+    poll.until(
+        "the policy is in force",
+        lambda: "a port of the node would expose" in create_proxy(shell, "ingressctl-local", spec),
+        seconds=60,
+    )
+    assert "pod/proxy created" in create_proxy(shell, "public", spec)
+    private = {"containers": [{**CONTAINER, "ports": [{"containerPort": 10080}]}, SIDECAR]}
+    assert "pod/proxy created" in create_proxy(shell, "ingressctl-local", private)

@@ -56,7 +56,7 @@ def sync_without_lookup(shell):
     """Apply the local Gateway's objects as Argo CD renders them."""
     shell.run(
         f"helm template ingressctl templates/chart {VALUES} --kube-version 1.34"
-        " --show-only templates/local-gateway/envoy-gateway.yaml"
+        " --show-only 'templates/local-gateway/*'"
         " | kubectl apply --server-side --force-conflicts -f -"
     )
 
@@ -189,3 +189,20 @@ def test_a_new_local_gateway_changes_no_public_object(bed, shell, has_lookup):
     )
     command = f"curl -s -m 3 -o /dev/null -w '%{{http_code}}' {address} || true"
     wait("the local Gateway answers", lambda: shell.run(command) == "404")
+
+
+def test_host_ports_that_the_class_gains_never_reach_the_local_pods(bed):
+    before = list_versions(bed, LOCAL, "pods")
+    container = {"name": "envoy", "ports": [{"containerPort": 10080, "hostPort": 80}]}
+    value = {"spec": {"template": {"spec": {"containers": [container]}}}}
+    set_class(bed, envoyDeployment={"patch": {"value": value}})
+
+    def is_refused():
+        sets = list_owned(bed, LOCAL, "replicasets")
+        return "a port of the node would expose" in json.dumps([obj["status"] for obj in sets])
+
+    wait("the local Gateway's new pods are refused", is_refused)
+    wait(
+        "the public pods have the port", lambda: "hostPort" in str(list_owned(bed, PUBLIC, "pods"))
+    )
+    assert list_versions(bed, LOCAL, "pods") == before

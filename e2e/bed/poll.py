@@ -6,6 +6,7 @@ from collections.abc import Callable
 INTERVAL = 0.05
 KUBECTL_INTERVAL = 0.5
 """For long waits whose condition runs kubectl, which would otherwise occupy a core."""
+_LONGEST_REST = 1.0
 
 
 class WaitTimeoutError(Exception):
@@ -22,12 +23,14 @@ def until[Value](
 ) -> Value:
     """Return the first truthy result of `condition`, or raise WaitTimeoutError.
 
-    `watch` is called before each attempt and may raise to abort the wait.
+    `watch` is called before each attempt and may raise to abort the wait. A slow attempt is
+    followed by a longer pause, which leaves the CPU to the cluster.
     """
     deadline = time.monotonic() + seconds
     while True:
         if watch is not None:
             watch()
+        began = time.monotonic()
         result = condition()
         if result:
             return result
@@ -35,4 +38,4 @@ def until[Value](
             raise WaitTimeoutError(
                 f"{description}: timed out after {seconds:.0f} s; last result: {result!r}"
             )
-        time.sleep(interval)
+        time.sleep(max(interval, min(2 * (time.monotonic() - began), _LONGEST_REST)))

@@ -35,7 +35,7 @@ class Setup:
     """What runs beside KServe. Each has a cluster of its own, since the upgrade is not undone."""
 
     name: str
-    install: Callable[[Bed], object]
+    install: Callable[[Bed, Terminal], object]
     history_class: type = PredictedHistory
 
     def __str__(self):
@@ -45,14 +45,14 @@ class Setup:
         """Do nothing, because the installation has them."""
 
 
-def install_rollouts(bed):
+def install_rollouts(bed, shell):
     kserve.keep_off_pods(bed, PLAN_ANNOTATION)
-    Terminal(bed).run(kserve_cluster.INSTALL_ROLLOUTS)
+    shell.run(kserve_cluster.INSTALL_ROLLOUTS)
 
 
-ALONE = Setup("alone", lambda _: None)
+ALONE = Setup("alone", lambda *_: None)
 ROLLOUTS = Setup("rollouts", install_rollouts)
-BESIDE = Setup("beside", kserve_cluster.take_over, BesideHistory)
+BESIDE = Setup("beside", lambda bed, _: kserve_cluster.take_over(bed), BesideHistory)
 LAYERS = (ALONE, ROLLOUTS, BESIDE)
 
 
@@ -89,8 +89,8 @@ def describe_loss(failure, earlier):
 
 def test_no_request_is_lost_that_kserve_alone_serves(bed, pods, layer, lost_alone):
     kserve_cluster.install(bed)
-    layer.install(bed)
     shell = Terminal(bed)
+    layer.install(bed, shell)
     services = [KServeService(kserve_cluster.INSTALLATION, mode, mode.lower()) for mode in MODES]
     histories = [layer.history_class(bed, shell, service) for service in services]
     teams = [Team(shell, "pinned")] if layer is ROLLOUTS else []

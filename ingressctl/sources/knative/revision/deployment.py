@@ -20,6 +20,10 @@ from ingressctl.sources.knative.revision.view import Revision
 INPUTS_LABEL = "ingressctl.dev/pod-inputs"
 
 _ROLLING_UPDATE = {"type": "RollingUpdate", "rollingUpdate": {"maxUnavailable": 0}}
+_UNSET_IMAGE = {
+    f"{deployment_config.NAME}/{deployment_config.IMAGE_KEY}": deployment_config.FORMER_CHART_IMAGE
+}
+"""An upgrade of the chart removes this setting, and a rollback restores it. Neither is an edit."""
 
 
 def declare(
@@ -39,7 +43,7 @@ def declare(
     state.add_child(
         resources.DEPLOYMENT,
         revision.deployment_name,
-        {**labels, INPUTS_LABEL: _hash_inputs(revision, config.pod_settings)},
+        {**labels, INPUTS_LABEL: _hash_inputs(revision, {**_UNSET_IMAGE, **config.pod_settings})},
         annotations,
         is_pinned=True,
         spec={**spec, "progressDeadlineSeconds": _get_progress_deadline(revision, config)},
@@ -88,12 +92,8 @@ def _hash_inputs(revision: Revision, settings: Mapping[str, str]) -> str:
 
 def _is_template_current(stored: Raw, revision: Revision, config: RevisionConfig) -> bool:
     if recorded := labels_of(stored).get(INPUTS_LABEL):
-        # An upgrade of the chart removes the image that it used to set, which is no user's edit.
-        key = f"{deployment_config.NAME}/{deployment_config.IMAGE_KEY}"
-        former = {key: deployment_config.FORMER_CHART_IMAGE, **config.pod_settings}
-        return any(
-            recorded == _hash_inputs(revision, item) for item in (config.pod_settings, former)
-        )
+        settings = ({**_UNSET_IMAGE, **config.pod_settings}, config.pod_settings)
+        return any(recorded == _hash_inputs(revision, item) for item in settings)
     # Knative rendered it from the same ConfigMaps, unless the sidecar image has changed since.
     image = list_images(stored).get(queue_proxy.NAME)
     return image is not None and config.deployment.queue_image in ("", image)

@@ -57,6 +57,13 @@ def test_a_chart_that_stops_setting_its_former_image_restarts_nothing():
     assert cluster.sidecar["image"] == deployment_config.DEFAULT_IMAGE
 
 
+def test_a_rollback_that_sets_the_former_image_again_finds_the_same_hash():
+    cluster = deploy()
+    deployment = cluster.get(DEPLOYMENT, WORKLOAD)
+    cluster.configure("deployment", {"queue-sidecar-image": deployment_config.FORMER_CHART_IMAGE})
+    assert cluster.get(DEPLOYMENT, WORKLOAD) == deployment
+
+
 def test_the_hash_of_the_inputs_never_changes():
     cluster = deploy({"team": "ml"})
     cluster.configure("deployment", {"queueSidecarImage": "queue:1"})

@@ -17,6 +17,8 @@ from tests.cli.objects import edit
 from tests.cli.repository.conftest import builder, helm, repository  # noqa: F401
 from tests.cli.repository.files import commit, domain, ksvc, needs_kustomize, obj, write
 from tests.predictions.releases import (
+    CANARY,
+    MODEL,
     config,
     ingressctl_deployment,
     kserve_deployment,
@@ -152,6 +154,32 @@ def test_an_upgrade_meets_the_mode_that_the_old_release_stored(name, install):
     assert "warning [IC7458]" in output
     write({name: install("0.19.0")})
     assert "IC745" not in ask(GATE)
+
+
+GATEWAY_API = {"enableGatewayApi": True, "kserveIngressGateway": "kserve/public"}
+STEP = {"nodes": {"root": {"routerType": "Sequence", "steps": [{"serviceName": "m"}]}}}
+TRANSFORMER = {"containers": [{"name": "kserve-container", "image": "transformer:1"}]}
+
+
+@pytest.mark.parametrize(("version", "ingress"), [("0.20.0", GATEWAY_API), ("0.21.0", {})])
+@pytest.mark.parametrize("caller", ["graph", "transformer"])
+def test_a_caller_that_keeps_missing_a_canary_does_not_fail_the_start_of_its_split(
+    version, ingress, caller
+):
+    canary = [{**CANARY[0], "predictor": {"name": "blue", "model": {**MODEL, "name": ""}}}]
+    models = {"m.yaml": service("Standard", canary=canary, transformer=TRANSFORMER)}
+    if caller == "graph":
+        graph = obj("serving.kserve.io/v1alpha1", "InferenceGraph", "chain", "a", spec=STEP)
+        models = {"m.yaml": service("Standard", canary=canary), "graph.yaml": graph}
+    write({"kserve.yaml": kserve_deployment(version), "config.yaml": config("Standard", **ingress)})
+    write(models)
+    commit()
+    write({"kserve.yaml": kserve_deployment("0.21.0")})
+    write({"config.yaml": config("Standard", **GATEWAY_API)})
+    result = run("check", "-f", ".", "-R", "--against", "git:HEAD", "--show-all", "-o", "json")
+    report = json.loads(result.out)
+    assert {"IC3204", "IC3230"} & {item["code"] for item in report["unchanged"]}, result.out
+    assert result.code == 0, result.out
 
 
 def test_an_upgrade_to_an_unknown_release_is_not_checked():

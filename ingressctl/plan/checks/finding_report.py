@@ -34,6 +34,7 @@ _OPEN_HOST_CODES = (
     codes.AUTHENTICATION_BYPASSED,
     codes.PARTIAL_PROTECTION,
 )
+_BYPASS_CODES = (codes.CANARIES_BYPASSED_IN_CLUSTER, codes.CANARY_BEHIND_TRANSFORMER)
 _COMPONENT_SUFFIX = re.compile(r"-(?:predictor|transformer)$")
 
 PROVIDER_FAILURE_CODES = frozenset({codes.PROVIDER_TEMPLATE_FAILED, codes.ROUTE_EXCEEDS_LIMIT})
@@ -232,18 +233,26 @@ def compare(before: Iterable[Finding], after: Iterable[Finding]) -> Comparison:
     """Compare two sets of findings.
 
     An old one is introduced again if it fails another URL, or if it is a leak of a service whose
-    NetworkPolicy stopped requests until now.
+    NetworkPolicy stopped requests until now. A caller that misses a canary is not new if no caller
+    reached that canary before.
     """
     old = {_get_identity(finding): finding for finding in before}
     new = {_get_identity(finding): finding for finding in after}
     same = {key for key in new.keys() & old if new[key].failed_urls <= old[key].failed_urls}
     admitted = {service for _, service in _list_blocked(old) - _list_blocked(new)}
     same -= {key for key in same if _is_leak_of(key, admitted)}
+    unsplit = {key.refs[:1] for key in old if _is_split_ignored(key)}
+    same |= {key for key in new if key.code in _BYPASS_CODES and key.refs[:1] in unsplit}
     return Comparison(
         tuple(finding for key, finding in new.items() if key not in same),
         tuple(finding for key, finding in old.items() if key not in new),
         tuple(finding for key, finding in new.items() if key in same),
     )
+
+
+def _is_split_ignored(finding: Finding) -> bool:
+    """Return whether KServe's release gives a service's canaries no traffic at all."""
+    return finding.code == codes.RELEASE_LACKS_FEATURE and finding.path == "spec.canary"
 
 
 def _list_blocked(identities: Iterable[Finding]) -> set[tuple[object, str]]:

@@ -8,9 +8,6 @@ PROFILING = 8008
 METRICS = {"http-autometric": 9090, "http-usermetric": 9091}
 """The autoscaler's statistics and the request metrics, by port name."""
 
-DEFAULT_USER_PORT = 8080
-"""The port to which the queue-proxy forwards if the container declares none."""
-
 
 def get_serving_port(protocol: str) -> int:
     """Return the port that receives requests of a protocol, ``http1`` or ``h2c``."""

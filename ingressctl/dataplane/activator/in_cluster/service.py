@@ -4,7 +4,6 @@ import asyncio
 import contextlib
 import logging
 from collections.abc import AsyncIterator, Awaitable, Callable
-from functools import partial
 from pathlib import Path
 
 from aiohttp import web
@@ -13,7 +12,6 @@ from ingressctl.api.records import Record
 from ingressctl.dataplane.activator.grpc_server import GrpcServer, Handler
 from ingressctl.dataplane.activator.in_cluster import drain, probe_client
 from ingressctl.dataplane.activator.in_cluster.envoy_admin import EnvoyAdmin
-from ingressctl.dataplane.activator.in_cluster.port_watcher import PortWatcher
 from ingressctl.dataplane.activator.in_cluster.request_handler import RequestHandler
 from ingressctl.dataplane.activator.in_cluster.revision_table import QueueSettings, RevisionTable
 from ingressctl.dataplane.activator.in_cluster.warm.path import WarmPath
@@ -48,8 +46,7 @@ class ActivatorService:
     def __init__(self, source: RevisionSource, settings: ServiceSettings) -> None:
         self._settings = settings
         self._admin = EnvoyAdmin(settings.directory / sidecar.ADMIN_SOCKET)
-        probe = partial(probe_client.probe, PortWatcher())
-        self._table = RevisionTable(source, probe, settings.queue)
+        self._table = RevisionTable(source, probe_client.probe, settings.queue)
         self._warm = WarmPath(self._table, self._admin)
         self._handler = RequestHandler(self._table, self._warm.routes.record_request)
         self._drained = asyncio.Event()

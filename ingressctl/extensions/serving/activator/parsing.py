@@ -3,7 +3,7 @@
 from collections.abc import Iterable
 
 from ingressctl.api.formats.network import urls
-from ingressctl.api.knative import network_config, ports
+from ingressctl.api.knative import network_config
 from ingressctl.api.refs import Raw, ref_of
 from ingressctl.extensions.autoscaling.spec import DEFAULT_TIMEOUT_SECONDS
 from ingressctl.extensions.serving.activator.state import (
@@ -18,7 +18,6 @@ from ingressctl.extensions.serving.activator.state import (
 _SERVING_PORT_NAMES = ("http", "http2")
 _EARLY_TIMEOUTS = ("responseStartTimeoutSeconds", "idleTimeoutSeconds")
 _QUEUE_PROXY_GRACE_SECONDS = 1
-_DEFAULT_PROBE = {"tcpSocket": {"port": 0}, "successThreshold": 1}
 
 
 def parse_revision(revision: Raw) -> RevisionSpec:
@@ -43,17 +42,7 @@ def parse_revision(revision: Raw) -> RevisionSpec:
             container.get("startupProbe") or (container.get("readinessProbe") or {}).get("exec")
             for container in containers
         ),
-        ready_port=_find_ready_port(containers),
     )
-
-
-def _find_ready_port(containers: Iterable[Raw]) -> int:
-    """Return the model's port if Knative's default probe is the only readiness probe, or 0."""
-    probed = [container for container in containers if container.get("readinessProbe")]
-    if [container["readinessProbe"] for container in probed] != [_DEFAULT_PROBE]:
-        return 0
-    declared: Raw = next(iter(probed[0].get("ports") or ()), {})
-    return declared.get("containerPort") or ports.DEFAULT_USER_PORT
 
 
 def parse_endpoint_slice(endpoint_slice: Raw) -> Pods:
@@ -101,7 +90,7 @@ def parse_mesh_config(config_map: Raw) -> MeshConfig:
     return MeshConfig(config.mesh_mode, config.pod_addressability)
 
 
-def _find_serving_port(declared: Iterable[Raw]) -> int:
+def _find_serving_port(ports: Iterable[Raw]) -> int:
     return next(
-        (port.get("port", 0) for port in declared if port.get("name") in _SERVING_PORT_NAMES), 0
+        (port.get("port", 0) for port in ports if port.get("name") in _SERVING_PORT_NAMES), 0
     )

@@ -40,8 +40,6 @@ class RevisionSpec(Record):
     is_h2c: bool = False
     needs_kubelet: bool = False
     """Whether a pod has probes that only the kubelet runs, so that it must be Ready first."""
-    ready_port: int = 0
-    """The model's port, if a pod is ready as soon as that accepts a connection. Otherwise 0."""
 
 
 class Pods(Record):

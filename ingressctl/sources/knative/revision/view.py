@@ -4,12 +4,13 @@ from collections.abc import Mapping, Sequence
 
 from ingressctl.api import backups
 from ingressctl.api.formats.mappings import get_mapping
-from ingressctl.api.knative import keys, ports
+from ingressctl.api.knative import keys
 from ingressctl.api.knative.names import build_deployment_name
 from ingressctl.api.refs import Raw, annotations_of, labels_of, ref_of, uid_of
 
 AUTOSCALING_GROUP = "autoscaling.knative.dev"
 
+_DEFAULT_PORT = 8080
 _OWN_LABELS = frozenset({keys.ROUTE, keys.ROUTING_STATE})
 _OWN_ANNOTATIONS = frozenset(
     {"serving.knative.dev/lastPinned", keys.NO_GC, keys.ROUTING_STATE_MODIFIED, keys.ROUTES}
@@ -36,7 +37,7 @@ class Revision:
         with_ports = [container for container in self.containers if container.get("ports")]
         self.serving_container: Raw = next(iter(with_ports or self.containers), {})
         port = (self.serving_container.get("ports") or [{}])[0]
-        self.port: int = port.get("containerPort") or ports.DEFAULT_USER_PORT
+        self.port: int = port.get("containerPort") or _DEFAULT_PORT
         self.protocol = "h2c" if port.get("name") == "h2c" else "http1"
 
     @property

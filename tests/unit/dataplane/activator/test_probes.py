@@ -7,7 +7,6 @@ import socket
 import pytest
 
 from ingressctl.dataplane.activator.in_cluster import probe_client
-from ingressctl.dataplane.activator.in_cluster.port_watcher import PortWatcher
 from ingressctl.extensions.serving.activator.backends import ProbeOutcome
 from ingressctl.extensions.serving.activator.state import (
     MeshConfig,
@@ -40,8 +39,7 @@ async def probe(response, state=STATE, *, keeps_open=False):
         await asyncio.start_server(serve, "127.0.0.1") as server,
         asyncio.timeout(30),
     ):
-        address = f"127.0.0.1:{server.sockets[0].getsockname()[1]}"
-        outcome = await probe_client.probe(PortWatcher(), address, state)
+        outcome = await probe_client.probe(f"127.0.0.1:{server.sockets[0].getsockname()[1]}", state)
         return outcome, await served
 
 
@@ -85,5 +83,5 @@ async def test_a_refused_connection_is_unreachable():
     with socket.socket() as unlistened:
         unlistened.bind(("127.0.0.1", 0))
         address = f"127.0.0.1:{unlistened.getsockname()[1]}"
-        outcome = await probe_client.probe(PortWatcher(), address, STATE)
+        outcome = await probe_client.probe(address, STATE)
     assert outcome is ProbeOutcome.UNREACHABLE

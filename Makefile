@@ -120,7 +120,7 @@ RELEASE_GROUPS = e2e-upgrade e2e-kserve-history e2e-kserve-history-next e2e-call
     e2e-kserve-upgrade e2e-kserve-to-next e2e-history-envoy-gateway e2e-kserve e2e-kserve-callers e2e-mesh e2e-pins \
     e2e-kserve-standard e2e-deployers e2e-kserve-kourier e2e-controller e2e-oldest e2e-conformance
 RELEASE_SAMPLES = release-pairs release-verdicts release-histories release-fuzz release-chaos
-JOBS = 3
+JOBS = 2
 .PHONY: release-check $(RELEASE_SAMPLES)
 release-check: $(STAMP) $(TEST_TOOLS)
 	$(BIN)/python -m tools.release_check $(RELEASE_GROUPS) $(RELEASE_SAMPLES) --jobs $(JOBS) --only $(PARTS)

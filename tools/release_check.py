@@ -90,7 +90,7 @@ def main(arguments: Sequence[str]) -> int:
     parser = argparse.ArgumentParser(prog="python -m tools.release_check", description=__doc__)
     parser.add_argument("parts", nargs="+", help="the make targets of the whole check")
     parser.add_argument("--only", nargs="*", default=[], help="run these, even if they have passed")
-    parser.add_argument("--jobs", type=int, default=3, help="the parts that run at once")
+    parser.add_argument("--jobs", type=int, default=2, help="the parts that run at once")
     args = parser.parse_args(arguments)
     if unknown := [part for part in args.only if part not in args.parts]:
         parser.error(f"{unknown[0]} is no part of the check; choose from {', '.join(args.parts)}")

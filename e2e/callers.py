@@ -204,7 +204,7 @@ class Callers:
         command = f"ingressctl canary m {{}} -n {self._namespace}"
         printed = await asyncio.to_thread(self._shell.run, command.format("tags"))
         versions = []
-        for request in re.findall(r"curl -i (.*) -d ", printed):
+        for request in re.findall(r"curl -i (.*) -d ", printed.partition("kubectl proxy")[0]):
             script = f"curl -fsS {request} -d '{{}}'"
             call = (self._namespace, "client", "sh", "-c", script)
             versions.append(

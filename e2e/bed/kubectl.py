@@ -50,12 +50,13 @@ class Kubectl:
 
     def _run(self, args: tuple[str, ...], stdin: str) -> str:
         global_flags = (f"--kubeconfig={self.kubeconfig}", f"--cache-dir={self.cache}")
+        has_own_timeout = any(arg.startswith("--timeout=") for arg in args)
         result = subprocess.run(
             [go_build.ensure_built(programs.KUBECTL), *global_flags, *args],
             input=stdin,
             capture_output=True,
             text=True,
-            timeout=TIMEOUT_SECONDS,
+            timeout=None if has_own_timeout else TIMEOUT_SECONDS,
             check=False,
             env=_build_environment(),
         )

@@ -81,13 +81,20 @@ def pause_rollout(team: Team) -> Iterator[None]:
 
 
 async def _fall_back(callers: Callers) -> list[str]:
-    """Put an alias into its fallback, and return the requests that fail meanwhile."""
+    """Put an alias into its fallback, and return the requests that met its closed route.
+
+    The earlier release does not replace the callers' pods, so this does.
+    """
     assert callers.take_failures() == []
     await callers.add_policy()
-    await callers.run("kubectl delete pods --selector=component=transformer")
-    await callers.run("kubectl rollout status deployment/$name-transformer --timeout=4m")
+    pods = await callers.run("kubectl get pods --selector=component=transformer -o=name")
+    restart = json.dumps({"spec": {"transformer": {"annotations": {"example.com/restart": "1"}}}})
+    await callers.run(f"kubectl patch isvc $name --type=merge -p '{restart}'")
+    await callers.run(f"kubectl wait --for=delete --timeout=4m {' '.join(pods.split())}")
     await callers.wait_for_fallback()
-    return callers.take_failures()
+    lost = callers.take_failures()
+    assert all("text='404 " in failure for failure in lost), lost
+    return lost
 
 
 async def _set_share(callers: Callers, percent: int) -> None:

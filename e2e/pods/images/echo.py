@@ -22,6 +22,8 @@ from aiohttp import web
 from ingressctl.proxy.local import echo_h2, echo_servers
 
 Handler = Callable[[web.Request], Awaitable[web.StreamResponse]]
+BACKLOG = 2048
+"""That of uvicorn. After an outage, an activator connects for all its held requests at once."""
 PREFACE = b"PRI * HTTP/2.0"
 PROBE_HASH = "K-Network-Hash"
 """Echoed as Knative's queue-proxy does, so that a probe can tell old routes from new ones."""
@@ -200,7 +202,9 @@ async def serve() -> None:
     loop = asyncio.get_running_loop()
     loop.add_signal_handler(signal.SIGTERM, echo.terminating.set)
     servers = [
-        await loop.create_server(lambda: _ProtocolSniffer(echo, http1), "0.0.0.0", port)
+        await loop.create_server(
+            lambda: _ProtocolSniffer(echo, http1), "0.0.0.0", port, backlog=BACKLOG
+        )
         for port in echo.ports
     ]
     await echo.terminating.wait()

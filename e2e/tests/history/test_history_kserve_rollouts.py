@@ -11,7 +11,7 @@ from e2e.addons import istio, kserve
 from e2e.bed import bed as beds
 from e2e.bed import poll
 from e2e.history import kserve_cluster
-from e2e.history.kserve_rollouts import Team
+from e2e.history.kserve_rollouts import SAMPLE, Team
 from e2e.terminal import Terminal
 from ingressctl.api.knative import revision_overrides
 from ingressctl.api.kserve import rollout_holds, rollouts
@@ -151,6 +151,12 @@ def revert_a_mistyped_uri(shell, team):
 
 def leave_under_a_full_quota(shell, team):
     """KServe cannot hold the rejected model back without room for a pod, so the hook does."""
+    poll.until(
+        "the requests that the outage delayed have ended",
+        lambda: team.traffic.have_ended(range(1, team.traffic.sent - SAMPLE)),
+        seconds=180,
+        interval=1,
+    )
     failed_before = len(team.traffic.failures)
     shell.run("helm uninstall ingressctl -n rollouts")
     assert rollout_holds.get_percent(team.read(), "predictor") == 0

@@ -397,3 +397,10 @@ def test_removing_the_mapping_of_a_private_model_passes(mode, tmp_path):
     after = build("ingressctl", ISTIO, mode, is_private=True)
     done = measurement.check_commit(edit(after, has_mapping=True), after, tmp_path, "ingressctl")
     assert (done.code, "[IC3602]" in done.out) == (0, True), done.out
+
+
+def test_a_revert_to_a_plan_may_end_the_header_of_the_previous_revision(tmp_path):
+    trials = measurement.run_trials(242024226, tmp_path)
+    revert = next(trial for trial in trials if "edit 5 (revert)" in trial.name)
+    trials.close()
+    assert (revert.is_failed, "equal to prev" in revert.output) == (False, True), revert

@@ -155,7 +155,7 @@ def _list_ended_tags(old: Raw | None, new: Raw | None) -> set[str]:
 
     All components share the tag header's values, so `prev` may end with any of their splits.
     """
-    has_ended_split = _list_split_components(old) - _list_split_components(new)
+    has_ended_split = _list_split_components(old) - _list_lasting_splits(new)
     previous = {inferenceservices.PREVIOUS_TAG} if has_ended_split else set()
     return (_list_canaries(old) - _list_canaries(new)) | previous
 
@@ -170,8 +170,7 @@ def _ends_canary(change: TrafficChange, before: RoutingState, after: RoutingStat
         return False
     found = backends.identify_host(old, change.host, before.reader)
     if found.role == "tag" and found.variant == inferenceservices.PREVIOUS_TAG:
-        is_planned = PLAN_ANNOTATION in annotations_of(new)  # its split ends without an edit
-        return is_planned or found.component not in _list_split_components(new)
+        return found.component not in _list_lasting_splits(new)
     return found.variant in _list_canaries(old) - _list_canaries(new)
 
 
@@ -189,3 +188,9 @@ def _list_split_components(service: Raw | None) -> set[str]:
     spec = get_mapping(service, "spec")
     percents = {name: get_mapping(spec, name).get("canaryTrafficPercent") for name in spec}
     return {name for name, percent in percents.items() if percent not in (None, 100)}
+
+
+def _list_lasting_splits(service: Raw | None) -> set[str]:
+    """Return the split components, unless a plan ends their splits without an edit."""
+    is_planned = PLAN_ANNOTATION in annotations_of(service or {})
+    return set() if is_planned else _list_split_components(service)

@@ -15,6 +15,7 @@ from e2e.mesh import scenarios
 from e2e.mesh.scenarios import MESH_PAGE, build_model, deploy, fetch
 
 PARTS = (beds.CONTROLLERS,)
+UPGRADE = "helm upgrade ingressctl templates/chart -n ingressctl --reuse-values"
 ENVOY = "--set 'providers={istio,envoy},gateway.enabled=true,gateway.replicas=1'"
 
 each_mode = pytest.mark.parametrize("mode", ["Standard", "Knative"])
@@ -155,13 +156,10 @@ def test_a_domain_outside_the_gateways_hosts_is_not_ready(bed, shell):
     wait = f"kubectl wait domainmapping {domain} --timeout=2m --for=condition=Ready"
     shell.run(f"{wait}=False")
     assert "HostNotOnGateway" in bed.kubectl("get", "domainmappings")
-    # The mapping's URL has https, so the HTTP server alone is not enough.
-    patch = [
-        {"op": "add", "path": f"/spec/servers/{server}/hosts/-", "value": domain}
-        for server in (0, 1)
-    ]
     gateway = ("gateways.networking.istio.io/ingressctl-ingressctl", "-n", istio_mesh.NAMESPACE)
-    bed.kubectl("patch", *gateway, "--type=json", "-p", json.dumps(patch))
+    hosts = json.loads(bed.kubectl("get", *gateway, "-o=jsonpath={.spec.servers[0].hosts}"))
+    shell.run(f"{UPGRADE} --set-json 'gatewayResource.hosts={json.dumps([*hosts, domain])}'")
+    chart.wait_for_release(bed)
     shell.run(wait)
     assert fetch(domain)[0] == 200
 
@@ -178,8 +176,7 @@ def test_the_documented_policy_covers_every_host(bed):
 
 
 def test_the_envoy_gateway_gets_its_configuration_through_the_sidecars(bed, shell):
-    upgrade = "helm upgrade ingressctl templates/chart -n ingressctl --reuse-values"
-    shell.run(f"{upgrade} {ENVOY},gateway.service.type=ClusterIP")
+    shell.run(f"{UPGRADE} {ENVOY},gateway.service.type=ClusterIP")
     chart.wait_for_release(bed)  # the gateway is ready once it has its xDS configuration
     pods = bed.kubectl(
         "get", "pods", "-n=ingressctl", "-l=app.kubernetes.io/component=gateway", "-o=json"

@@ -4,13 +4,14 @@ from dataclasses import replace
 
 from ingressctl.api.knative import keys
 from ingressctl.api.refs import controller_ref, labels_of, ref_of
+from ingressctl.core import waits
 from ingressctl.core.snapshot import Snapshot
 from ingressctl.plan.simulate import engine
 from tests.simulator.invariants import ViolationError
 from tests.simulator.manifests import PLAN_WEIGHTS
 
-LONGEST_WAIT_SECONDS = 70
-"""The second hop keeps a route for a minute, and an unused revision its pod for less."""
+LONGEST_WAIT_SECONDS = waits.MOUNT_SECONDS + 10
+"""The controller waits longest for routers to load a mounted graph."""
 
 
 def check(cluster, desired, invariants):

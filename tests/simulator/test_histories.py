@@ -118,3 +118,8 @@ def test_a_failure_names_its_seed_and_only_the_steps_that_matter(monkeypatch):
     monkeypatch.setattr(waits, "compute_remaining", lambda *_: 0.0)
     with pytest.raises(AssertionError, match=r"seed 0: ready: .* gets 404.*\n.*steps=\(\)"):
         History.draw(0).check()
+
+
+def test_the_gateway_filters_tags_only_until_a_new_graphs_routers_have_its_edit():
+    first = Desired("Knative", "Standard", has_tags=True)
+    History("gateway_api", first, (steps.Step("service-url", 404, 0.02),), seed=149).check()

@@ -9,13 +9,14 @@ A match alone does not show that the spec is unchanged: a format without tracing
 the user has turned tracing on. Therefore formats are tried only in a service's first reconcile,
 which then writes `ANNOTATION` to the status, even if it is empty. For each kept template, that has
 the format and a hash of the template that ingressctl would have written. Any edit that changes the
-hash ends the exception.
+hash ends the exception. Only the format of `--compat kserve` is also tried later, because a user
+may leave that mode at any time, and no edit is invisible in it.
 
 A template is not kept if its pods failed to become ready and ingressctl would probe another port. A
 switch that changes what a pod loads, such as `mount-claim-subpath`, also applies at once.
 """
 
-from collections.abc import Callable, Iterable
+from collections.abc import Callable
 
 import msgspec
 
@@ -64,9 +65,11 @@ class TemplateKeeper:
     def keep(self, desired: Raw) -> Raw:
         """Return a Deployment or Knative Service, with a former template if that one stays."""
         ref = ref_of(desired)
-        writers = self._list_writers(ref.name, desired)
-        stored = self._scope.reader.get(ref) if writers else None
-        if stored is None or not uid_of(stored) or _is_current(stored, desired):
+        stored = self._scope.reader.get(ref)
+        if stored is None or not uid_of(stored):
+            return desired
+        writers = self._list_writers(stored, desired)
+        if not writers or _is_current(stored, desired):
             return desired
         for writer in writers:
             former = self._build_former(writer, ref)
@@ -92,12 +95,16 @@ class TemplateKeeper:
             text = msgspec.json.encode(unbuilt | self._kept, order="sorted").decode()
             scope.draft.fields = route_status.annotate(scope.draft.fields, ANNOTATION, text)
 
-    def _list_writers(self, name: str, desired: Raw) -> Iterable[str]:
+    def _list_writers(self, stored: Raw, desired: Raw) -> tuple[str, ...]:
         if self._recorded is None:
             return (_CURRENT, *pod_formats.FORMER)
-        kept = self._recorded.get(name)
+        kept = self._recorded.get(ref_of(stored).name)
         is_unchanged = kept and kept.writer in pod_formats.FORMER and kept.hash == _hash(desired)
-        return (kept.writer,) if kept and is_unchanged else ()
+        if kept and is_unchanged:
+            return (kept.writer,)
+        is_switched = self._scope.pod_format.replaces_arguments and _repeats_flag(stored)
+        is_working = is_switched and not workload_progress.has_failed(stored)
+        return (pod_formats.COMPATIBLE,) if is_working else ()
 
     def _build_former(self, writer: str, ref: Ref) -> Raw | None:
         if writer not in self._trials:
@@ -135,6 +142,16 @@ def _is_current(stored: Raw, desired: Raw) -> bool:
     if kind_of(stored) == DEPLOYMENT:
         desired = grace_periods.keep_stored(desired, stored)
     return workloads.has_desired_template(stored, desired)
+
+
+def _repeats_flag(workload: Raw) -> bool:
+    """Return whether a container gets a flag twice, as from both its runtime and its service."""
+    for container in pods.list_containers(workload):
+        arguments = map(str, container.get("args") or ())
+        flags = [text.partition("=")[0] for text in arguments if text.startswith("-")]
+        if len(flags) > len(set(flags)):
+            return True
+    return False
 
 
 def _has_failing_probe(stored: Raw, former: Raw, desired: Raw) -> bool:

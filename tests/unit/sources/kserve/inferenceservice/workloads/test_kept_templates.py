@@ -189,11 +189,16 @@ def test_a_probe_that_never_succeeded_is_corrected(write):
     assert server(run(obj, [stored])[1])["readinessProbe"]["tcpSocket"] == {"port": 8085}
 
 
-def test_a_switch_that_is_turned_on_later_applies(write):
+def test_leaving_kserves_compatibility_replaces_arguments_only_with_the_next_edit(write):
     stored = write("0.21", build("arguments"))
     chosen = builders.settings("kserve")
     obj, _ = run(build("arguments"), stored, chosen=chosen)
-    _, desired = run(obj, stored, chosen=replace(chosen, compat=builders.settings().compat))
+    better = replace(chosen, compat=builders.settings().compat)
+    for _ in range(2):
+        obj, desired = run(obj, stored, chosen=better)
+        assert "--model_name=iris" in server(desired)["args"]
+    obj["spec"]["predictor"]["model"]["storageUri"] = "s3://b/3"
+    _, desired = run(obj, stored, chosen=better)
     assert "--model_name=iris" not in server(desired)["args"]
 
 

@@ -61,7 +61,7 @@ def _describe_kserve(lacking: Features) -> PodFormat:
 
 
 _KSERVE = {_describe_kserve(row.lacking): f"KServe {row.name}" for row in releases.RELEASES}
-COMPATIBLE = "ingressctl with --compat kserve"
+KSERVE_COMPAT = "ingressctl with --compat kserve"
 FORMER = {
     "ingressctl 0.14": PodFormat(
         probe="declared",
@@ -74,7 +74,7 @@ FORMER = {
         ),
     ),
     **{name: pod_format for pod_format, name in _KSERVE.items()},
-    COMPATIBLE: _WITH_RUNTIME_ARGUMENTS,
+    KSERVE_COMPAT: _WITH_RUNTIME_ARGUMENTS,
 }
 """The formats that a stored template may have, each named after the last release that wrote it."""
 

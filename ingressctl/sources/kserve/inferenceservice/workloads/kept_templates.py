@@ -10,7 +10,7 @@ the user has turned tracing on. Therefore formats are tried only in a service's 
 which then writes `ANNOTATION` to the status, even if it is empty. For each kept template, that has
 the format and a hash of the template that ingressctl would have written. Any edit that changes the
 hash ends the exception. Only the format of `--compat kserve` is also tried later, because a user
-may leave that mode at any time, and no edit is invisible in it.
+may leave that mode at any time, and that format leaves out no field of the spec.
 
 A template is not kept if its pods failed to become ready and ingressctl would probe another port. A
 switch that changes what a pod loads, such as `mount-claim-subpath`, also applies at once.
@@ -35,6 +35,7 @@ from ingressctl.sources.kserve.inferenceservice.podspec import pods
 from ingressctl.sources.kserve.inferenceservice.reconcile_state import StatusDraft
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
 from ingressctl.sources.kserve.inferenceservice.workloads.timeouts import grace_periods
+from ingressctl.sources.kserve.pods import strategic_merge
 
 ANNOTATION = "ingressctl.dev/kept-templates"
 
@@ -102,9 +103,10 @@ class TemplateKeeper:
         is_unchanged = kept and kept.writer in pod_formats.FORMER and kept.hash == _hash(desired)
         if kept and is_unchanged:
             return (kept.writer,)
-        is_switched = self._scope.pod_format.replaces_arguments and _repeats_flag(stored)
-        is_working = is_switched and not workload_progress.has_failed(stored)
-        return (pod_formats.COMPATIBLE,) if is_working else ()
+        may_lose_flag = self._scope.pod_format.replaces_arguments and _repeats_flag(stored)
+        if may_lose_flag and not workload_progress.has_failed(stored):
+            return (pod_formats.KSERVE_COMPAT,)
+        return ()
 
     def _build_former(self, writer: str, ref: Ref) -> Raw | None:
         if writer not in self._trials:
@@ -147,8 +149,8 @@ def _is_current(stored: Raw, desired: Raw) -> bool:
 def _repeats_flag(workload: Raw) -> bool:
     """Return whether a container gets a flag twice, as from both its runtime and its service."""
     for container in pods.list_containers(workload):
-        arguments = map(str, container.get("args") or ())
-        flags = [text.partition("=")[0] for text in arguments if text.startswith("-")]
+        arguments = container.get("args") or ()
+        flags = [flag for item in arguments for flag in strategic_merge.list_flags([item])]
         if len(flags) > len(set(flags)):
             return True
     return False
